@@ -4,7 +4,6 @@ import { Readable } from "node:stream";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { RestoreOptions, SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
-import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership/restore-ticket.ts";
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -35,7 +34,7 @@ export interface SnapshotServiceOptions {
   readonly thread: CoreResources;
   readonly peers: { readonly state: LevelStore };
   readonly verifier: Pick<MemberVerifier, "forgeries" | "genuine">;
-  readonly membership: Pick<MembershipOperations, "withoutImports" | "withoutHolds" | "ofOtherVersions">;
+  readonly membership: Pick<MembershipOperations, "ofOtherVersions">;
   readonly effectsOwner: () => EffectsOwner;
 }
 
@@ -122,9 +121,7 @@ export class SnapshotService implements SnapshotPort {
   }
 
   async restore(archive: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<void> {
-    const { data, thread, verifier, membership } = this.#options;
-    // Older members cannot read this archive version, and would keep records that they do not know.
-    requireUpgraded(membership.withoutImports());
+    const { data, thread, verifier } = this.#options;
     // A restore writes new proofs for all member records, and must not prove forged ones.
     if (verifier.forgeries > 0) {
       throw new VaultError("internal", "the record of a member is not authentic: see the log");
@@ -166,7 +163,7 @@ export class SnapshotService implements SnapshotPort {
     staging: ArchiveStaging,
     { isForced, authorizeAgain }: RestoreOptions,
   ): Promise<void> {
-    const { data, thread, verifier, membership, effectsOwner } = this.#options;
+    const { data, thread, verifier, effectsOwner } = this.#options;
     const { sums, sealedSums = "", stateBytes, sealConfig: archivedConfig } = staged;
     const isArchivedKey = (key: Uint8Array): boolean => isSealOfSums(key, sums, sealedSums);
     const hasOwnKey = thread.barrier.withRootKey(isArchivedKey);
@@ -179,7 +176,6 @@ export class SnapshotService implements SnapshotPort {
       : NO_KEPT_SEAL;
     authorizeAgain();
     const id = hasOwnKey ? effectsOwner().originalDataId() : undefined;
-    if (id === undefined) requireHoldSupport(membership.withoutHolds());
     // The ID is stored with the switch, because another leader may complete the restore.
     const replacedId = id === undefined ? [] : [{ key: REPLACED_ID_KEY, value: utf8(id) }];
     const rewind = this.#rewind(staged.meta);
@@ -205,15 +201,6 @@ export class SnapshotService implements SnapshotPort {
     thread.logger.warn("the restore gives back the time that TTLs lost to a clock error", { seconds });
     return [{ key: REWOUND_TIME_KEY, value: encodeRewind(time) }];
   }
-}
-
-/** Any member may become the leader, and an outdated one would run a copy's snapshot schedules. */
-function requireHoldSupport(outdated: readonly string[]): void {
-  if (outdated.length === 0) return;
-  throw new VaultError(
-    "invalid_request",
-    `not restored: the snapshot may be from another cluster, and older members cannot put it on hold: upgrade ${outdated.join(", ")} first`,
-  );
 }
 
 /** A paused stream waits for its reader; a flowing one waits for the disk. */

@@ -4,7 +4,6 @@ import { mkdir } from "node:fs/promises";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { requireSpaceToSwitch } from "#backup/restore-space.ts";
 import { StagedCore } from "#backup/staging/staged-core.ts";
-import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
@@ -64,8 +63,6 @@ export interface ImportServiceOptions {
   readonly peers: { freeze(): RecordSnapshot };
   /** Assembles a core from the given resources. */
   readonly assemble: (thread: CoreResources) => CoreServices;
-  /** Names of members whose version does not know namespaces, which an import may contain. */
-  readonly outdatedMembers: () => readonly string[];
 }
 
 interface Remembered {
@@ -110,7 +107,6 @@ export class ImportService {
 
   /** Converts the data in the body. @returns the plan, and the ID for `finish` @throws VaultError */
   async prepare(request: Caller, token?: CallerToken): Promise<JsonObject> {
-    requireUpgraded(this.#options.outdatedMembers());
     await this.#plans.removeForgotten();
     const received = await readImportRequest(request.rawBody ?? nothing());
     const { thread } = this.#options;
@@ -245,7 +241,6 @@ export class ImportService {
    */
   async finish(id: string, request: Caller, authorizeAgain: () => void): Promise<void> {
     await this.#withCompletePlan(id, async () => {
-      requireUpgraded(this.#options.outdatedMembers());
       const origin = currentOrigin(this.#options.thread.store);
       const undo: Undo = {};
       try {

@@ -79,12 +79,11 @@ export const certEngine = defineEngine<Cert>({
   grantedLogins: [grantedRoles({ folder: "certs", storedBelow: "role/", read: readRole })],
   paths: [rolesPath, rolePath, revocationListsPath, revocationListPath, configPath, loginPath],
   vaultImport,
-  open: ({ egress, logger, commitPart, wallMs, requireUpgraded }) => ({
+  open: ({ egress, logger, commitPart, wallMs }) => ({
     egress,
     logger,
     commitPart,
     wallMs,
-    requireUpgraded,
     statuses: new OcspStatuses(egress, logger),
   }),
   renew: renewLogin,

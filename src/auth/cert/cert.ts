@@ -9,6 +9,5 @@ export interface Cert {
   readonly commitPart: MountContext["commitPart"];
   /** Certificates, CRLs and OCSP responses use wall-clock time. */
   readonly wallMs: () => number;
-  readonly requireUpgraded: MountContext["requireUpgraded"];
   readonly statuses: OcspStatuses;
 }

@@ -54,7 +54,7 @@ function showRole(
   return role && { data: describeRole(role) };
 }
 
-function saveRole(cert: Cert, call: WriteCall<typeof roleFields>): undefined {
+function saveRole(_cert: Cert, call: WriteCall<typeof roleFields>): undefined {
   const { cachedStorage, fields } = call;
   const { name = "", lease, ttl = lease, ...others } = fields;
   const given = { ...others, ...(ttl !== undefined && { ttl }) };
@@ -70,7 +70,6 @@ function saveRole(cert: Cert, call: WriteCall<typeof roleFields>): undefined {
     ocsp: ocspAfter(before?.ocsp ?? OCSP_DEFAULTS, fields),
     ...tokensAfter(before ?? NEW_ROLE_TOKENS, given),
   };
-  if (role.requiresCommonName) cert.requireUpgraded?.();
   cachedStorage.write(roleRecord, ROLES + name, role);
 }
 

@@ -102,14 +102,13 @@ export const jwtEngine = defineEngine<Jwt>({
     ...celRolePaths,
   ],
   vaultImport,
-  open: ({ egress, logger, wallMs, requireUpgraded }) => ({
+  open: ({ egress, logger, wallMs }) => ({
     keys: new KeySet(egress, logger),
     keysOfSeveral: new KeySets(() => new KeySet(egress, logger)),
     provider: new Provider(egress, logger),
     asked: new OncePerRequest(),
     logger,
     wallMs,
-    requireUpgraded,
   }),
   renew: renewLogin,
   periodicTask: { isDeferrable: true, step: tidyLogins },

@@ -21,7 +21,6 @@ import { object, textList, textMap, urlList } from "#sdk/logical/fields/collecti
 import { type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
-import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -238,7 +237,7 @@ export function requiresGroupsClaim(role: Role): boolean {
   return role.groupsClaim !== "" && !acceptsMissingGroups(role);
 }
 
-function saveRole(jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFields>): undefined {
+function saveRole(_jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFields>): undefined {
   const { name = "" } = fields;
   const before = readRole(storage, name) ?? NEW_ROLE;
   const role: Role = {
@@ -251,7 +250,6 @@ function saveRole(jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFiel
   role.acceptsMissingGroups = !isRequired;
   role.requiresGroups = isRequired && role.groupsClaim !== "";
   requireUsable(role);
-  if (role.requiresGroups) jwt.requireUpgraded?.();
   if (role.browser.isVerbose)
     warn(
       "verbose_oidc_logging has been enabled for this role: the log may contain its users' personal data.",
@@ -278,5 +276,4 @@ export interface Jwt {
   readonly asked: OncePerRequest;
   readonly logger: Logger;
   readonly wallMs: () => number;
-  readonly requireUpgraded: MountContext["requireUpgraded"];
 }

@@ -118,17 +118,14 @@ function showConfig(_ldap: Ldap, { cachedStorage }: ReadCall): Response {
   };
 }
 
-function saveConfig(ldap: Ldap, call: WriteCall<typeof configFields>): undefined {
+function saveConfig(_ldap: Ldap, call: WriteCall<typeof configFields>): undefined {
   const { cachedStorage, fields, warn } = call;
   const before = readConfig(cachedStorage);
   const directory = withDirectoryFields(before?.directory ?? DIRECTORY_DEFAULTS, fields, ["openldap", "ad"]);
   if (directory.dereference_aliases !== "never")
     warn("dereference_aliases: alias entries are not followed yet");
   const loginCompatibility = fields.login_compatibility ?? before?.loginCompatibility;
-  if (fields.login_compatibility) {
-    loginRulesOf(fields.login_compatibility);
-    ldap.requireUpgraded?.();
-  }
+  if (fields.login_compatibility) loginRulesOf(fields.login_compatibility);
   if (before && (before.loginCompatibility ?? "") !== (loginCompatibility ?? ""))
     warn("login_compatibility changed: users whose entity alias changes will get new entities");
   const token = withTokenFields(before?.token ?? DEFAULT_ROLE_TOKEN_SETTINGS, fields);
@@ -142,7 +139,6 @@ export interface Ldap {
   readonly egress: Egress;
   readonly makePassword: MountContext["makePassword"];
   readonly logger: Logger;
-  readonly requireUpgraded: MountContext["requireUpgraded"];
   /** Caches directory lookups across the attempts of one request. */
   readonly asked: OncePerRequest;
   readonly bindOrder: BindOrder;

@@ -142,11 +142,10 @@ export const ldapEngine = defineEngine<Ldap>({
   paths: [configPath, rotateRootPath, ...policyPaths, loginPath],
   credentials: [bind],
   vaultImport,
-  open: ({ egress, logger, makePassword, requireUpgraded }) => ({
+  open: ({ egress, logger, makePassword }) => ({
     egress,
     logger,
     makePassword,
-    requireUpgraded,
     bindOrder: new BindOrder(),
     asked: new OncePerRequest(),
   }),

@@ -86,10 +86,9 @@ export const configPath = definePath<Okta>()(fields, {
       { summary: "Read the settings, without the token." },
     ),
     update: writes(
-      ({ context }, { cachedStorage, fields: sent, warn }) => {
+      (_okta, { cachedStorage, fields: sent, warn }) => {
         const config = changed(readConfig(cachedStorage), sent);
         if (config.bypassesMfa) warn(BYPASSED);
-        if (config.requiresMfaOnRenewal) context.requireUpgraded?.();
         cachedStorage.write(configRecord, KEY, config);
       },
       { summary: "Change settings. Omitted ones are kept." },

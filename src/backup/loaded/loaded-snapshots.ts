@@ -3,7 +3,6 @@
 import { existsSync } from "node:fs";
 import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { NamespaceRef } from "#core/model/services.ts";
 import { oldestVersion } from "#core/sealing/seal-records.ts";
 import { confirmCurrentState } from "#core/state/current-state.ts";
@@ -18,8 +17,6 @@ import { copyDirectory, LIFE_MS, LOADED_KEY, type LoadedSnapshot, loadedRecord }
 import { SnapshotReader, type SnapshotReaderOptions } from "./snapshot-reader.ts";
 
 export interface LoadedSnapshotsOptions extends Omit<SnapshotReaderOptions, "id" | "directory" | "explain"> {
-  /** Names of the members that would forward a recovery as a plain write. */
-  readonly outdatedMembers: () => readonly string[];
   /** The thread's index. The first thread deletes unused copies. */
   readonly index: number;
 }
@@ -45,7 +42,6 @@ export class LoadedSnapshots {
     const { thread, dataDirectory, record } = this.#options;
     if (this.#isLoading) throwInvalid("another snapshot is still loading: wait until it has finished");
     this.#requireReplaceable(source);
-    requireUpgraded(this.#options.outdatedMembers());
     this.#isLoading = true;
     const generation = oldestVersion(thread.store);
     const createdMs = thread.clock.wallMs();

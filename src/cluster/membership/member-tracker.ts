@@ -1,7 +1,7 @@
 // Follows the cluster's members on the consensus thread: their records in the applied state, what they report
 // of themselves, and their connections. Other threads get the result as a ClusterView.
 import { hostname } from "node:os";
-import { FEATURE_LEVEL, KNOWS_SITES } from "#lib/base/feature-levels.ts";
+import { FEATURE_LEVEL } from "#lib/base/feature-levels.ts";
 import { COFFER_BUILD } from "#lib/base/version.ts";
 import { allMembers, allVoters, type Membership } from "#raft/core/confchange/membership.ts";
 import type { KnownMembers, Lineage, PeerDescription } from "#raft/grpc/peer-protocol.ts";
@@ -320,8 +320,7 @@ export class MemberTracker {
       isVoter: this.#voters.has(incarnation),
       reported: facts && {
         nodeId: facts.nodeId,
-        // Members of older versions report no site, whatever their record says.
-        site: facts.featureLevel < KNOWS_SITES ? member.site : facts.site || undefined,
+        site: facts.site || undefined,
         clusterAddr: facts.clusterAddr,
         forwardingAddr: facts.forwardingAddr,
         pins: facts.pins,
@@ -343,7 +342,7 @@ export class MemberTracker {
   #recordedLevel({ featureLevel, redirectAddr }: Member): number | undefined {
     const { addresses, isNewAtEachStart } = this.#options;
     if (!isNewAtEachStart || (addresses.isClustered && redirectAddr === undefined)) return undefined;
-    return featureLevel ?? KNOWS_SITES;
+    return featureLevel;
   }
 
   #liveRecordOf(incarnation: number): Member | undefined {

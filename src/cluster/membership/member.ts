@@ -15,7 +15,7 @@ export interface Member extends MemberContact {
   readonly site?: string | undefined;
   /** The API address of a member without a cluster port, which cannot report it over a connection. */
   readonly redirectAddr?: string | undefined;
-  /** For leaders without a cluster port. Version 0.1.0 and members that use Raft storage record none. */
+  /** For leaders without a cluster port. Members that use Raft storage record none. */
   readonly featureLevel?: number | undefined;
   /** False: the member joined without a vote, or was demoted. Autopilot gives it none. */
   readonly wantsVote: boolean;

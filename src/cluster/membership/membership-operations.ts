@@ -2,7 +2,6 @@
 import type { Transaction } from "#core/state/transaction.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { KNOWS_IMPORTS, KNOWS_LEASES, KNOWS_NAMESPACES, KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -51,26 +50,6 @@ export class MembershipOperations {
     this.sites = new SiteOperations(options.cluster.consensus, options.thread);
     this.changes = new MembershipChanges(options.thread, options.cluster.consensus);
     this.#admission = new Admission({ ...options, changes: this.changes });
-  }
-
-  /** Names of the members whose version cannot revoke leases. */
-  withoutLeases(): string[] {
-    return this.below(KNOWS_LEASES);
-  }
-
-  /** Names of members whose version cannot add imported data to its own, or restore this one's archives. */
-  withoutImports(): string[] {
-    return this.below(KNOWS_IMPORTS);
-  }
-
-  /** Names of the members whose version would not serve namespaces, and leave them out of archives. */
-  withoutNamespaces(): string[] {
-    return this.below(KNOWS_NAMESPACES);
-  }
-
-  /** Names of the members whose version ignores the hold on a restored copy. */
-  withoutHolds(): string[] {
-    return this.below(KNOWS_V0_2);
   }
 
   /** Names of the members that have reported another version than this node's. */

@@ -57,8 +57,6 @@ export interface MountPathOptions {
   logger?: Logger;
   /** Absent: all engines are built in. */
   plugins?: PluginRegistry;
-  /** Members whose version lacks leases, and which could not revoke any as leader. Default: none. */
-  withoutLeases?: () => readonly string[];
 }
 
 export function mountPaths(options: MountPathOptions): AnyPath<unknown>[] {
@@ -202,7 +200,6 @@ function requireBuiltIn(
   { type, fields }: { type: string; fields: EnableCall["fields"] },
 ): void {
   requireMountable(options.mounts, kind, type);
-  requireLeases(options, kind, type);
   for (const version of [fields.plugin_version, fields.config?.plugin_version]) {
     requireBuiltinVersion({ kind, type }, version);
   }
@@ -246,14 +243,6 @@ function requireMountable(mounts: Mounts, kind: Kind, type: string): void {
       ? `: register HashiCorp's ${plugin} first (vault plugin register)`
       : "";
   throwInvalid(`plugin not found in the catalog: ${type}${hint}`);
-}
-
-function requireLeases({ mounts, withoutLeases }: MountPathOptions, kind: Kind, type: string): void {
-  const names = mounts.engineOf(kind, type)?.secrets?.length ? (withoutLeases?.() ?? []) : [];
-  if (names.length === 0) return;
-  throwInvalid(
-    `${type} issues leases, which these nodes cannot revoke: ${names.join(", ")}. Upgrade them first`,
-  );
 }
 
 const WAITS_FOR_LEASES =

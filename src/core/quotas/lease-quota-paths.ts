@@ -29,8 +29,6 @@ export interface LeaseQuotaOptions {
   readonly findMount: FindMount;
   /** Waits for a while. @returns whether the job is done */
   finished(job: string): Promise<boolean>;
-  /** Members that would neither enforce a quota nor keep its count. */
-  outdatedMembers(): readonly string[];
 }
 
 export function leaseQuotaPaths(options: LeaseQuotaOptions): AnyPath<unknown>[] {
@@ -85,8 +83,6 @@ function save(options: LeaseQuotaOptions, call: SystemWriteCall<typeof FIELDS>):
   const { fields, transaction } = call;
   const { max_leases: maxLeases = 0 } = fields;
   if (maxLeases < 1) throwInvalid("max_leases: must be greater than 0");
-  const outdated = options.outdatedMembers();
-  if (outdated.length > 0) throwInvalid(`lease count quotas: upgrade ${outdated.join(", ")} first`);
   const all = quotasOf(transaction);
   const before = all.find(({ name }) => name === fields.name);
   const others = all.filter((one) => one !== before);

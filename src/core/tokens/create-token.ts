@@ -35,8 +35,6 @@ export interface TokenCreationOptions {
   /** The token mount, which entity aliases in token roles refer to. */
   mountOf(namespace: string): MountEntry;
   limitsOf(namespace: string): MountLimits;
-  /** Members that would ignore `limit_identity_policies`. */
-  outdatedMembers(): readonly string[];
 }
 
 interface Creation {
@@ -96,8 +94,6 @@ export class TokenCreation {
       ...this.#keepControlGroups(creation, { ...spec, entityId }),
       ...(entityId !== "" && identityLimitOf(creation, type)),
     };
-    const outdated = limit.identityLimit || limit.restrictedBy ? this.#options.outdatedMembers() : [];
-    if (outdated.length > 0) throwInvalid(`limit_identity_policies: upgrade ${outdated.join(", ")} first`);
     // Also with `entity_alias`, which can name the parent's entity.
     const loginAlias = entityId === "" ? undefined : loginAliasOf(parent);
     this.#mint(call, { ...spec, entityId, loginAlias, ...limit });

@@ -34,7 +34,6 @@ export interface TokenPathOptions {
   mounts: MountService;
   logins: LoginRenewal;
   identities: IdentityService;
-  outdatedMembers(): readonly string[];
 }
 
 export function tokenPaths(options: TokenPathOptions): AnyPath<unknown>[] {

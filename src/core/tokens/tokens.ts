@@ -66,8 +66,6 @@ export interface TokensOptions
   leases: readonly TokenLeaseRevoker[];
   /** When a restore counts as a renewal of what expires at that time; 0: it does not. */
   graceFromMs(expiresAtMs: number, nowMs: number): number;
-  /** Members below the feature level of version 0.2.0. */
-  outdatedMembers(): readonly string[];
 }
 
 export class Tokens implements TokenService {

@@ -1,6 +1,5 @@
 // Members that have not reported on a check: which may still report, and why the others will not.
 import type { Check } from "#lib/base/check.ts";
-import { KNOWS_SITES } from "#lib/base/feature-levels.ts";
 import type { Placement } from "../state/quorum-risks.ts";
 import type { Verification } from "./verification-record.ts";
 
@@ -12,7 +11,6 @@ export interface CheckedMember extends Placement {
   readonly site?: string | undefined;
   readonly isConnected?: boolean;
   readonly isFailoverPending?: boolean;
-  readonly featureLevel?: number | undefined;
 }
 
 interface Members {
@@ -21,8 +19,6 @@ interface Members {
   readonly snapshots?: readonly { readonly checkMs: number }[];
 }
 
-/** Integrity checks shipped in the same release as this level. */
-const REPORTS_FROM = KNOWS_SITES;
 /** A node gets about ten times what a check needs at 5% of a thread. */
 const BASE_MS = 30_000;
 const MS_PER_RECORD = 2;
@@ -56,8 +52,6 @@ function obstacleOf(member: CheckedMember): readonly [why: string, advice: strin
   if (member.isSealed) return ["it is sealed", "Unseal it."];
   if (member.isFailoverPending)
     return ["it is in an interrupted DR failover", "Run operator site failover again, or with -cancel."];
-  if ((member.featureLevel ?? REPORTS_FROM) < REPORTS_FROM)
-    return ["its version has no integrity check", "Finish the upgrade."];
   return undefined;
 }
 

@@ -27,7 +27,6 @@ export class PkiMount {
   readonly wallMs: () => number;
   readonly revocation = new ListCache();
   readonly egress: Egress;
-  readonly requireUpgraded: (() => void) | undefined;
   readonly #work: KeyWork;
   readonly findManagedKey: FindManagedKey;
 
@@ -39,12 +38,6 @@ export class PkiMount {
     this.wallMs = wallMs;
     this.egress = egress;
     this.#work = work;
-    this.requireUpgraded = context.requireUpgraded;
-  }
-
-  /** @throws VaultError not_executed while a member could not use a key or role of this key type */
-  requireSupported(keyType: string | undefined): void {
-    if (keyType === "mldsa") this.requireUpgraded?.();
   }
 
   /** RSA key generation is slow, so it is queued. */

@@ -106,16 +106,12 @@ export const transitEngine = defineEngine<TransitMount>({
     keysConfigPath,
     cacheConfigPath,
   ],
-  open: ({ random, keyWork: work = ownKeyWork, managedKey = withoutManagedKeys, requireUpgraded }) =>
-    new TransitMount(
-      random,
-      {
-        use: (use) => work.use(use),
-        make: (make, request) => work.make(make, request),
-        managedKey,
-      },
-      requireUpgraded,
-    ),
+  open: ({ random, keyWork: work = ownKeyWork, managedKey = withoutManagedKeys }) =>
+    new TransitMount(random, {
+      use: (use) => work.use(use),
+      make: (make, request) => work.make(make, request),
+      managedKey,
+    }),
   vaultImport,
   rotatedKeys,
   periodicTask: { step: (mount, views, after) => rotateDue(mount, views, after) },

@@ -12,17 +12,10 @@ const HMAC_KEY_BYTES = 32;
 export class TransitMount {
   readonly random: Random;
   readonly work: TransitWork;
-  readonly #requireUpgraded: (() => void) | undefined;
 
-  constructor(random: Random, work: TransitWork, requireUpgraded?: () => void) {
+  constructor(random: Random, work: TransitWork) {
     this.random = random;
     this.work = work;
-    this.#requireUpgraded = requireUpgraded;
-  }
-
-  /** @throws VaultError not_executed while a member could not read a key of this type */
-  requireSupported({ isMlDsa }: KeyType): void {
-    if (isMlDsa) this.#requireUpgraded?.();
   }
 
   /** Generates key material. @param keySize in bytes, where the client chooses */

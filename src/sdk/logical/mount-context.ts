@@ -56,11 +56,6 @@ export interface MountContext {
   otherListeners?(): Promise<readonly string[]>;
   /** Why the server does not let this mount listen at `host:port`. Absent: it may listen anywhere. */
   listenProblem?(address: string): string | undefined;
-  /**
-   * Call before storing data that the previous release cannot use. Absent: all members are upgraded.
-   * @throws VaultError not_executed, naming the members that run an earlier release
-   */
-  requireUpgraded?(): void;
   /** Absent: no plugin may run. */
   databases?: DatabasePrograms;
   /**

@@ -3,7 +3,6 @@
 
 import { createControlGroups } from "#apps/server/request/control-group-wiring.ts";
 import { createEffectServices, type EffectServices } from "#apps/server/request/effect-services.ts";
-import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { isRotatingLeased } from "#core/effects/credential-work.ts";
@@ -110,8 +109,6 @@ export class TestThread {
   readonly engineTasks: LeaderTask;
   /** Work on other servers. */
   readonly egressTask: LeaderTask;
-  /** Tests add the names of members that run an earlier version. */
-  readonly outdatedMembers: string[] = [];
   /** The paths that this node serves while it is sealed, or for an unknown namespace. */
   nodeRoutes: NodeRoutes | undefined;
   space: SpaceForWrites = { level: "ample", fullDisk: "" };
@@ -291,7 +288,6 @@ export class TestThread {
       logger,
       policies: this.#options.hasStoredPolicies ? this.storedPolicies() : this.#options.policies,
       identities: this.identity,
-      outdatedMembers: () => this.outdatedMembers,
       mounts,
       logins: new LoginRenewals({
         cache,
@@ -380,7 +376,6 @@ export class TestThread {
       logger: this.#node.logger.named(`mount.${entry.accessor}`),
       keyWork: this.#keyWork,
       passwords: plainPasswords,
-      requireUpgraded: () => requireUpgraded(this.outdatedMembers),
       makePassword: (policy) => this.#passwordPolicies.makePassword(namespace, policy),
       egress: this.#options.egress(),
       ownIdentity: this.#options.ownIdentity,

@@ -8,18 +8,13 @@ export interface AccountsCore extends LeasingCore {
   server: AccountServer;
 }
 
-/** @param subject with the names of members that do not know leases, if there are any */
-export async function accountsCore({
-  withoutLeases,
-  ...subject
-}: Partial<AccountsSubject> & { withoutLeases?: () => readonly string[] } = {}): Promise<AccountsCore> {
+export async function accountsCore(subject: Partial<AccountsSubject> = {}): Promise<AccountsCore> {
   const server = new AccountServer();
   const config = { defaultTtlSeconds: 600, maxTtlSeconds: 3600 };
   const made = await leasingCore({
     engines: [accountsEngine({ connect: () => server, ...subject })],
     mounts: [{ path: "app/", type: "accounts", config }],
     policies: { default: { "app/*": ["read"], "auth/token/*": ["update"] } },
-    withoutLeases,
   });
   return { ...made, server };
 }

@@ -19,13 +19,11 @@ export interface LeasingCore {
   restart(core: TestCore): Promise<TestCore>;
 }
 
-/** @param withoutLeases names of members that do not know leases, if there are any */
 export async function leasingCore({
   engines = [],
   mounts = [],
-  withoutLeases = () => [],
   ...options
-}: CoreOptions & { withoutLeases?: (() => readonly string[]) | undefined }): Promise<LeasingCore> {
+}: CoreOptions): Promise<LeasingCore> {
   const paths: AnyPath<unknown>[] = [];
   const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
   const core = await aCore({
@@ -38,13 +36,12 @@ export async function leasingCore({
     const ofAllNamespaces = [
       ...leasePaths([effectServices.leases, tokens.leases], () => isPaused({ ...node, store })),
       ...irrevocablePaths(effectServices.leases),
-      ...mountPaths({ mounts, removal, upgrade: new MountUpgrade(mounts, jobs), withoutLeases }),
+      ...mountPaths({ mounts, removal, upgrade: new MountUpgrade(mounts, jobs) }),
       ...remountPaths({ mounts, move, placeOf: (request, path) => placeBelow(cache, request, path) }),
       ...namespacePaths({
         cache: thread.cache,
         mounts,
         removal: namespaceRemoval,
-        outdatedMembers: () => [],
         seedPolicies: () => {},
       }),
     ].map((path) => ({ ...path, inNamespaces: true as const }));

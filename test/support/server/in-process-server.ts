@@ -112,7 +112,7 @@ function assembled(
     isAudited: audit !== undefined,
     auditRules: {},
     members: { ids: { clusterId: node.clusterId } },
-    membership: { below: () => [], withoutLeases: () => [], withoutNamespaces: () => [] },
+    membership: {},
     node: { facts: { apiAddress: "http://127.0.0.1:8200" } },
     plugins: { isEnabled: false },
     telemetry: { systemPaths: [], instruments: { tokens: unmeasured, externalCalls: unmeasured } },
@@ -124,7 +124,6 @@ function assembled(
       mounts: parts.mounts,
       peers: { freeze: () => frozen(node) },
       assemble: (staged) => assemble({ ...options, thread: staged, archivePaths: [] }),
-      outdatedMembers: () => [],
       openSeal: unavailable,
     });
   const parts: ServerServices = assemble({ ...options, thread, archivePaths: importPaths(imports) });

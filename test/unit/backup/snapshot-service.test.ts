@@ -17,25 +17,9 @@ import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
 const barrier = { isSealed: false, withRootKey: () => false };
 const peers = { state: { directory: tmpdir() } } as never;
-const UPGRADED = { withoutImports: () => [], withoutHolds: () => [], ofOtherVersions: () => [] };
+const UPGRADED = { ofOtherVersions: () => [] };
 const TIME = { status: { get: () => 0 }, logTimeMs: () => 0 };
 const FORCED = { isForced: true, authorizeAgain: () => {} };
-
-test("nothing is restored while a member could not apply it: it would end, or keep other data than the others", async () => {
-  const snapshots = new SnapshotService({
-    // Nothing is read or proposed.
-    data: {} as never,
-    thread: {} as never,
-    effectsOwner: () => ({}) as never,
-    peers,
-    verifier: { forgeries: 0, genuine: [] },
-    membership: { ...UPGRADED, withoutImports: () => ["node2", "node3"] },
-  });
-  const archive = (async function* () {
-    yield await Promise.reject<Uint8Array>(new Error("the archive was read"));
-  })();
-  await assert.rejects(snapshots.restore(archive, FORCED), /upgrade node2, node3 first/);
-});
 
 test("a restore succeeds if the leader changes after the data was replaced", async (t) => {
   const putInPlace = t.mock.fn(async () => {});
@@ -140,32 +124,6 @@ for (const hasOwnKey of [true, false])
     await aService(thread).restore(inChunks(validArchive), FORCED);
     const expected = hasOwnKey ? [{ key: REPLACED_ID_KEY, value: utf8("data") }] : [];
     assert.deepEqual(putInPlace.mock.calls[0]?.arguments[2], expected);
-  });
-
-for (const [snapshot, hasOwnKey, dataId, outcome] of [
-  ["another cluster's snapshot", false, "data", "discarded"],
-  ["a snapshot with the root key of an earlier copy", true, undefined, "discarded"],
-  ["the cluster's own snapshot", true, "data", "restored"],
-] as const)
-  test(`while a member would ignore a hold, ${snapshot} is ${outcome}`, async (t) => {
-    const steps: string[] = [];
-    t.mock.method(ArchiveStaging, "begin", async () => ({
-      add: async () => {},
-      flush: async () => {},
-      putInPlace: async () => steps.push("restored"),
-      discard: async () => steps.push("discarded"),
-    }));
-    const thread = { barrier: { isSealed: true, withRootKey: () => hasOwnKey }, logger: { warn: () => {} } };
-    const restoring = new SnapshotService({
-      data: { dataDirectory: tmpdir() } as never,
-      thread: { ...TIME, ...thread } as never,
-      effectsOwner: () => ({ originalDataId: () => dataId }) as never,
-      peers,
-      verifier: { forgeries: 0, genuine: [] },
-      membership: { ...UPGRADED, withoutHolds: () => ["node2"] },
-    }).restore(inChunks(validArchive), FORCED);
-    await (outcome === "restored" ? restoring : assert.rejects(restoring, /upgrade node2 first/));
-    assert.deepEqual(steps, [outcome]);
   });
 
 for (const [others, logTimes] of [

@@ -68,7 +68,6 @@ async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome, b
     dataDirectory,
     maxEntryBytes: 5000,
     record: { nodeId: "n1" },
-    outdatedMembers: () => [],
   } as unknown as ImportServiceOptions);
   return { service, status, thread, directory, files: () => readdirSync(dataDirectory) };
 }

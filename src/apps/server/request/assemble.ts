@@ -1,6 +1,5 @@
 // Assembles the core on one request thread.
 
-import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { ControlGroups } from "#core/control-groups/control-groups.ts";
 import { isRotatingLeased } from "#core/effects/credential-work.ts";
 import { LeavingMembers } from "#core/identity/group-members.ts";
@@ -52,7 +51,6 @@ import { WrappingJwt } from "#core/wrapping/wrapping-jwt.ts";
 import type { WrappingPathOptions } from "#core/wrapping/wrapping-paths.ts";
 import { writeResponse } from "#http-api/write-response.ts";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
-import { KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
@@ -221,7 +219,6 @@ function declaredPaths(
 
 interface ContextSources {
   data: AssembleOptions["data"];
-  membership: AssembleOptions["membership"];
   calls?: AssembleOptions["calls"];
   thread: CoreResources;
   mounts: Mounts;
@@ -240,7 +237,7 @@ function databasePrograms(plugins: PluginRegistry, port: PluginPort): DatabasePr
 }
 
 function mountContext(
-  { data, thread, membership, calls, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
+  { data, thread, calls, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
   entry: MountEntry,
 ): MountContext {
   const egress = new MountEgress({ proxy: PROXY, ...thread.outbound });
@@ -273,7 +270,6 @@ function mountContext(
     },
     listenProblem: (address) => listenProblem(data, entry, address),
     managedKey: (reference) => managedKeys.find(entry, reference),
-    requireUpgraded: () => requireUpgraded(membership.below(KNOWS_V0_2)),
     databases,
     commitPart: partWriter(
       { ...thread, namespace, requireRoom: () => requireSpace(spaceForWrites(thread.status, data), "data") },
@@ -290,7 +286,7 @@ interface TokenInput
   identities: Identity;
 }
 
-function createTokens({ thread, membership }: AssembleOptions, input: TokenInput): Tokens {
+function createTokens({ thread }: AssembleOptions, input: TokenInput): Tokens {
   const { mounts, router, effectServices, ...parts } = input;
   const { cache, store, status, barrier, transactor, logger, logTimeMs } = thread;
   return new Tokens({
@@ -304,7 +300,6 @@ function createTokens({ thread, membership }: AssembleOptions, input: TokenInput
     ...parts,
     mounts,
     leases: [effectServices.leases],
-    outdatedMembers: () => membership.below(KNOWS_V0_2),
     logins: new LoginRenewals({
       cache,
       pathOfAccessor: (...of) => mounts.pathOfAccessor(...of),

@@ -64,7 +64,6 @@ import { toolPaths } from "#core/tools/tool-paths.ts";
 import { conditionsPath, publicConditions } from "#core/verification/conditions/conditions-path.ts";
 import { verificationPaths } from "#core/verification/verification-paths.ts";
 import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
-import { KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
@@ -132,7 +131,7 @@ function clusterWidePaths(options: AssembleOptions, parts: SystemPathServices): 
 const RECOUNT_WAIT_MS = 20_000;
 
 function quotaPathsOf(
-  { thread, membership, isAudited = true }: AssembleOptions,
+  { thread, isAudited = true }: AssembleOptions,
   { router, jobs }: SystemPathServices,
 ): AnyPath<unknown>[] {
   const { cache } = thread;
@@ -147,16 +146,14 @@ function quotaPathsOf(
       findMount,
       // Only a staged core is unaudited, and its jobs start after the import.
       finished: (job) => jobs.finished(job, isAudited ? RECOUNT_WAIT_MS : 0),
-      outdatedMembers: () => membership.below(KNOWS_V0_2),
     }),
   ];
 }
 
 /** The paths that exist in each namespace. */
 function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): AnyPath<unknown>[] {
-  const { thread, membership } = options;
+  const { thread } = options;
   const { mounts, removal, move, upgrade, tokens, policies, router } = parts;
-  const outdatedMembers = () => membership.below(KNOWS_V0_2);
   const placeOf = (request: Request, path: string) => placeBelow(thread.cache, request, path);
   return [
     ...mountPaths({
@@ -165,7 +162,6 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
       removal,
       upgrade,
       plugins: parts.plugins,
-      withoutLeases: () => membership.withoutLeases(),
     }),
     ...remountPaths({ mounts, move, placeOf }),
     ...uiMountsPaths(mounts, {
@@ -179,10 +175,9 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
       cache: thread.cache,
       mounts,
       removal: parts.namespaceRemoval,
-      outdatedMembers: () => membership.withoutNamespaces(),
       seedPolicies: writeDefaultPolicy,
     }),
-    ...policyPaths(policies, { tokens: rightsOf(tokens), outdatedMembers, routeOf: routeOf(options, parts) }),
+    ...policyPaths(policies, { tokens: rightsOf(tokens), routeOf: routeOf(options, parts) }),
     ...passwordPolicyPaths(),
     ...managedKeyPaths(parts.managedKeys, mounts),
     ...leasePaths([parts.effectServices.leases, tokens.leases], () => isPaused(thread)),

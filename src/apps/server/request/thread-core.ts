@@ -17,7 +17,6 @@ import {
 } from "#core/pipeline/core-resources.ts";
 import { LastUses } from "#core/tokens/last-uses.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
-import { KNOWS_SITES, KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { STARTS_PER_TURN } from "#lib/queues/admission-queue.ts";
 import { HandlerQueue } from "#lib/queues/handler-queue.ts";
@@ -192,7 +191,7 @@ function withArchives(
   { snapshots, peers }: { readonly snapshots: SnapshotService; readonly peers: ClusterEndpoint },
   options: Omit<AssembleOptions, "archivePaths">,
 ): { readonly parts: ServerServices; readonly loaded: LoadedSnapshots } {
-  const { thread, members, membership } = options;
+  const { thread, members } = options;
   const archives = {
     thread,
     index,
@@ -201,7 +200,6 @@ function withArchives(
     record,
     assemble: (staged: CoreResources) =>
       assemble({ ...options, thread: staged, archivePaths: [], isAudited: false }),
-    outdatedMembers: () => membership.below(KNOWS_V0_2),
   };
   const imports = async () => {
     const { ImportService } = await import("#vault-import/import-service.ts");
@@ -221,7 +219,6 @@ function withArchives(
         entry,
       ),
     live: () => parts,
-    outdatedMembers: () => membership.below(KNOWS_SITES),
   });
   const clusterId = () => members.ids?.clusterId;
   const archivePaths = [

@@ -70,8 +70,6 @@ const OMITTED_KEYS = ["", "(not set)"];
 export interface NamespacePathOptions extends NewNamespaceOptions {
   readonly cache: StateCache;
   readonly removal: NamespaceRemoval;
-  /** Names of members whose version does not know namespaces. */
-  readonly outdatedMembers: () => readonly string[];
 }
 
 export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[] {
@@ -223,9 +221,6 @@ async function create(options: NamespacePathOptions, call: WriteCall): Promise<R
   const path = pathFrom(request, fields.path);
   const before = findManaged(call);
   if (before) return { data: describe(changed(transaction, before, fields.custom_metadata)) };
-  const outdated = options.outdatedMembers();
-  if (outdated.length > 0)
-    throwInvalid(`these nodes do not support namespaces: ${outdated.join(", ")}. Upgrade them first`);
   const customMetadata = textsOf(fields.custom_metadata ?? {});
   const created = await writeNewNamespace(transaction, options, { path, customMetadata });
   return { data: describe(created) };

@@ -56,8 +56,6 @@ export type SentPolicy = FieldValues<typeof policyFields>;
 export interface PolicyChange {
   record: PolicyRecord;
   warnings: readonly string[];
-  /** What the policy uses that version 0.1.0 cannot read. */
-  newFeature: string | undefined;
 }
 
 const SLASHES =
@@ -125,7 +123,6 @@ async function changed(
   };
   return {
     record,
-    newFeature: newFeatureOf(record, rules),
     warnings: allowsSlashes && isTemplated ? [...warnings, SLASHES] : warnings,
   };
 }
@@ -142,12 +139,6 @@ function checkRules(name: string, rules: readonly Rule[]): string[] {
   const ofName = nameProblem(name);
   if (ofName !== undefined) throwInvalid(ofName);
   return described(problems);
-}
-
-function newFeatureOf({ matchesExactly }: PolicyRecord, rules: readonly Rule[]): string | undefined {
-  if (matchesExactly) return "exact_allowed_parameters";
-  const hasNewKeys = rules.some(({ constraints }) => constraints?.list ?? constraints?.factors);
-  return hasNewKeys ? "control groups and list restrictions" : undefined;
 }
 
 /** @param cas 0 or -1: the policy must not exist */

@@ -51,11 +51,8 @@ const folderFields = { name: text("List only names under this prefix.") };
 const summary = "ACL policies.";
 const MAX_DETAILED_MIB = 32;
 
-/** Members below the feature level of version 0.2.0. */
-type OutdatedMembers = () => readonly string[];
-
-function aclPolicyPaths(policies: Policies, outdated: OutdatedMembers = () => []): AnyPath<unknown>[] {
-  const handlers = new PolicyHandlers(policies, outdated);
+function aclPolicyPaths(policies: Policies): AnyPath<unknown>[] {
+  const handlers = new PolicyHandlers(policies);
   return [...newPaths(handlers), ...detailedPaths(handlers), ...oldPaths(handlers)];
 }
 
@@ -134,10 +131,10 @@ function withKeys(keys: readonly string[]): { data: { keys: readonly string[] } 
 
 export function policyPaths(
   policies: Policies,
-  needs: { tokens: TokenLookup; outdatedMembers?: OutdatedMembers; routeOf?: RouteOf },
+  needs: { tokens: TokenLookup; routeOf?: RouteOf },
 ): AnyPath<unknown>[] {
   return [
-    ...aclPolicyPaths(policies, needs.outdatedMembers),
+    ...aclPolicyPaths(policies),
     ...capabilityPaths(policies, needs.tokens, needs.routeOf),
     resultantAclPath(),
   ];
@@ -194,10 +191,8 @@ interface PolicyRoute {
 
 class PolicyHandlers {
   readonly #policies: Policies;
-  readonly #outdatedMembers: OutdatedMembers;
 
-  constructor(policies: Policies, outdatedMembers: OutdatedMembers) {
-    this.#outdatedMembers = outdatedMembers;
+  constructor(policies: Policies) {
     this.#policies = policies;
   }
 
@@ -220,15 +215,13 @@ class PolicyHandlers {
     const stored = readForChange(call.transaction, namespace, name);
     // A recovery replaces whatever is stored.
     const sent = call.request.recovery ? { ...call.fields, cas: stored?.version ?? 0 } : call.fields;
-    const { record, warnings, newFeature } = await change({
+    const { record, warnings } = await change({
       name,
       stored,
       sent: inLogTime(sent, call.transaction),
       nowMs: call.nowMs,
       isRestored: isRestoring(call.request),
     });
-    const outdated = newFeature ? this.#outdatedMembers() : [];
-    if (outdated.length > 0) throwInvalid(`${newFeature}: upgrade ${outdated.join(", ")} first`);
     writePolicy(call.transaction, namespace, record);
     call.emitEvent("policy/write", {
       dataPath: route.stem.slice(SYSTEM_MOUNT.length) + name,

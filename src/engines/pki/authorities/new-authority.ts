@@ -106,7 +106,7 @@ async function generateRoot(mount: PkiMount, call: RootCall, issuerName: string)
     { name: subject, keyId: keyIdOf(publicKey), signer: mount.signerOf(caKey.key, choice) },
   );
   await loadKeys(cachedStorage);
-  const key = addKey(mount, cachedStorage, { key: caKey.key, name: fields.key_name ?? "" });
+  const key = addKey(cachedStorage, { key: caKey.key, name: fields.key_name ?? "" });
   const { issuer } = await addIssuer(cachedStorage, { name: issuerName, keyId: key.id, der });
   const holder = requesterFor(caller, { commonName: requested.commonName, role: "" });
   storeCertificate(storage, { serial, notAfterMs: validity.notAfterMs, holder, issuerId: issuer.id, der });
@@ -190,7 +190,7 @@ async function generateCsr(mount: PkiMount, call: IntermediateCall): Promise<Res
     mount.signerOf(caKey.key, choice),
   );
   await loadKeys(cachedStorage);
-  const { id } = addKey(mount, cachedStorage, { key: caKey.key, name: fields.key_name ?? "" });
+  const { id } = addKey(cachedStorage, { key: caKey.key, name: fields.key_name ?? "" });
   const text = format.format === "der" ? encodeBase64(der) : pemOf("CERTIFICATE REQUEST", der);
   return { data: { ...besideKey(caKey, format, { name: "csr", text }), key_id: id } };
 }

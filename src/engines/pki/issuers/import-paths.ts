@@ -37,8 +37,8 @@ const bundlePaths = ["issuers/import/bundle", "config/ca"].map((pattern) =>
     pattern,
     summary: "Import CAs with their keys.",
     operations: {
-      update: writes((mount, { cachedStorage, fields, warn }) =>
-        importBundle(mount, cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, true), warn),
+      update: writes((_mount, { cachedStorage, fields, warn }) =>
+        importBundle(cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, true), warn),
       ),
     },
   }),
@@ -48,8 +48,8 @@ const certificatesPath = definePath<PkiMount>()(certificatesField, {
   pattern: "issuers/import/cert",
   summary: "Import certificates of CAs.",
   operations: {
-    update: writes((mount, { cachedStorage, fields, warn }) =>
-      importBundle(mount, cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, false), warn),
+    update: writes((_mount, { cachedStorage, fields, warn }) =>
+      importBundle(cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, false), warn),
     ),
   },
 });
@@ -59,8 +59,8 @@ const signedPath = definePath<PkiMount>()(signedField, {
   summary: "The signed certificate of an intermediate CA.",
   operations: {
     update: writes(
-      (mount, { cachedStorage, fields, warn }) =>
-        importBundle(mount, cachedStorage, blocksOf("certificate", fields.certificate, false), warn),
+      (_mount, { cachedStorage, fields, warn }) =>
+        importBundle(cachedStorage, blocksOf("certificate", fields.certificate, false), warn),
       { summary: "Import the certificate of an intermediate whose key this mount has." },
     ),
   },
@@ -76,7 +76,6 @@ function blocksOf(field: string, pem: string | undefined, mayHaveKeys: boolean):
 }
 
 async function importBundle(
-  mount: PkiMount,
   cachedStorage: StorageView,
   blocks: readonly PemBlock[],
   warn: (warning: string) => void,
@@ -86,7 +85,7 @@ async function importBundle(
   await loadKeys(cachedStorage);
   const keys = await mapInSlices(
     blocks.filter((block) => !isCertificate(block)),
-    (block) => importKey(mount, cachedStorage, block, ""),
+    (block) => importKey(cachedStorage, block, ""),
   );
   const certificates = await mapInSlices(blocks.filter(isCertificate), ({ der }, at) => {
     requireCertificateSize(`certificate ${at + 1}`, der.length);
@@ -132,13 +131,12 @@ function chooseDefault(cachedStorage: StorageView, imported: readonly string[]):
 }
 
 export function importKey(
-  mount: PkiMount,
   cachedStorage: StorageView,
   { label, der }: PemBlock,
   name: string,
 ): ReturnType<typeof addKey> {
   const key = requirePrivateKey(pemOf(label, der), "a private key cannot be read");
-  return addKey(mount, cachedStorage, { key, name });
+  return addKey(cachedStorage, { key, name });
 }
 
 /** The key of the mount that belongs to a certificate; "": none. */

@@ -127,7 +127,7 @@ async function generate(
       ? requireShape(await mount.managedPair(managedKeyIn(fields)), type, bits)
       : await mount.makeKey(newKeyShape(type, bits), request);
   await loadKeys(cachedStorage);
-  const { id } = addKey(mount, cachedStorage, { key, name });
+  const { id } = addKey(cachedStorage, { key, name });
   const shown = exported === "exported" && {
     private_key: privateKeyText(key, { format: "pem", isPkcs8: false }),
   };
@@ -135,7 +135,7 @@ async function generate(
 }
 
 async function importOne(
-  mount: PkiMount,
+  _mount: PkiMount,
   { cachedStorage, fields, warn }: WriteCall<typeof importFields>,
 ): Promise<Response> {
   const { key_name: name = "" } = fields;
@@ -144,7 +144,7 @@ async function importOne(
   if (!block || blocks.length > 1 || !block.label.includes("KEY"))
     throwInvalid("pem_bundle must contain one private key in PEM");
   await loadKeys(cachedStorage);
-  const { id, name: kept } = importKey(mount, cachedStorage, block, name);
+  const { id, name: kept } = importKey(cachedStorage, block, name);
   if (name !== "" && name !== kept) warn("The mount already has this key: its name is unchanged");
   await connectKeys(cachedStorage);
   const stored = keyById(cachedStorage, id);

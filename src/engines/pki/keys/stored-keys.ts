@@ -10,7 +10,6 @@ import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { catalogueOf, type Named, requireFreeName, resolve, writeCatalogue } from "../issuers/catalog.ts";
-import type { PkiMount } from "../pki-mount.ts";
 
 export interface StoredKey {
   readonly id: string;
@@ -113,15 +112,13 @@ export interface KeyEntry {
 
 /** Stores a key, unless the mount has it already. @throws VaultError for a name that is taken */
 export function addKey(
-  mount: Pick<PkiMount, "requireSupported">,
   cachedStorage: StorageView,
   { key, name }: { readonly key: AsymmetricKey; readonly name: string },
 ): KeyEntry {
-  mount.requireSupported(shapeOf(key)?.type);
   return storeKey(cachedStorage, key, name, randomUuid());
 }
 
-/** Like `addKey`, for an import, which keeps the ID and starts only in an upgraded cluster. */
+/** Like `addKey`, for an import, which keeps the ID. */
 export function storeKey(cachedStorage: StorageView, key: AsymmetricKey, name: string, id: string): KeyEntry {
   if (!shapeOf(key)) throwInvalid("keys must be of type rsa, ec (P-224 to P-521), ed25519 or mldsa");
   const catalogue = catalogueOf(cachedStorage);

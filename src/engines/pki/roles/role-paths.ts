@@ -49,7 +49,7 @@ const rolePath = definePath<PkiMount>()(roleFields, {
   createsWithUpdate: true,
   operations: {
     read: reads(showRole, { summary: "Show a role." }),
-    update: writes((mount, call) => storeRole(mount, call, { ...DEFAULT_ROLE, ...keptRestrictions(call) }), {
+    update: writes((_mount, call) => storeRole(call, { ...DEFAULT_ROLE, ...keptRestrictions(call) }), {
       summary: "Create or replace a role.",
     }),
     patch: writes(changeRole, { summary: "Change some settings of a role." }),
@@ -83,20 +83,14 @@ function deleteRole(_mount: PkiMount, { cachedStorage, fields: { name = "" } }: 
   if (importedRoles.has(cachedStorage, name)) importedRoles.delete(cachedStorage, name);
 }
 
-function changeRole(mount: PkiMount, call: RoleWrite): Response {
+function changeRole(_mount: PkiMount, call: RoleWrite): Response {
   const before = storedRoles.find(call.cachedStorage, call.fields.name ?? "");
   if (!before) throw new VaultError("not_found", "there is no such role");
-  return storeRole(mount, call, before);
+  return storeRole(call, before);
 }
 
-function storeRole(
-  mount: PkiMount,
-  { cachedStorage, fields, request, warn }: RoleWrite,
-  before: Role,
-): Response {
+function storeRole({ cachedStorage, fields, request, warn }: RoleWrite, before: Role): Response {
   const role = checkedRole(before, fields);
-  mount.requireSupported(role.key_type);
-  if (role.require_csr) mount.requireUpgraded?.();
   if (!isRestoring(request)) requireKnownUsages(role, usagesOfRole(role).extendedUsages);
   if ((fields.no_store ?? before.no_store) && (fields.generate_lease ?? before.generate_lease))
     throwInvalid("no_store and generate_lease are mutually exclusive: set only one of them");

@@ -53,11 +53,10 @@ async function backUp(_mount: TransitMount, call: WriteCall<typeof backupFields>
   return { data: { backup } };
 }
 
-async function restore(mount: TransitMount, call: RestoreCall): Promise<undefined> {
+async function restore(_mount: TransitMount, call: RestoreCall): Promise<undefined> {
   const { fields, cachedStorage } = call;
   if (!fields.backup || fields.backup.length === 0) return throwInvalid("'backup' must be supplied");
   const backup = await readBackup(fields.backup);
-  mount.requireSupported(backup.type);
   const name = fields.name || backup.name;
   if (!/^\w(?:[\w.-]*\w)?$/.test(name))
     throwInvalid("the name of the key is not one of letters, digits, '.', '-' and '_'");

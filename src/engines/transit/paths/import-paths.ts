@@ -88,7 +88,6 @@ async function importKey(mount: TransitMount, call: WriteCall<typeof importField
       "the import path cannot be used with an existing key; use import_version to add a version to it",
     );
   const type = requireKeyType(call.fields.type ?? DEFAULT_KEY_TYPE, call.fields.parameter_set);
-  mount.requireSupported(type);
   const material = await givenMaterial(mount, call, type);
   const request = newKeyRequestOf(call, type, material);
   createKey(call.cachedStorage, request, mount.versionOf(type, material, call.nowMs));

@@ -82,7 +82,6 @@ async function makeKey(mount: TransitMount, call: WriteCall<typeof keyFields>): 
   }
   const request = newKeyRequestOf(call);
   const { settings, type } = checkedNewKey(request);
-  mount.requireSupported(type);
   const managedKey = managedKeyIn(call.fields);
   const first = await mount.newVersion(type, settings.keySize, call.nowMs, managedKey);
   return described(call, createKey(call.cachedStorage, request, first));

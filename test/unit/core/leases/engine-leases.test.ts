@@ -105,17 +105,6 @@ test("a prefix revokes whole segments, and what is given later stays", async () 
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
-test("an engine that gives leases waits until all members can end them", async () => {
-  let older = ["node2", "node3"];
-  const { core } = await accountsCore({ withoutLeases: () => older });
-  const enable = () => core.post("sys/mounts/more", { type: "accounts" });
-  assert.deepEqual((await enable()).errors, [
-    "accounts issues leases, which these nodes cannot revoke: node2, node3. Upgrade them first",
-  ]);
-  older = [];
-  assert.equal((await enable()).status, 204);
-});
-
 test("counts and lists of leases that cannot be revoked are empty where there are none", async () => {
   const core = await withLeases();
   const { data } = await core.request({

@@ -29,7 +29,7 @@ async function withQuotas(t: TestContext) {
     ],
     namespaces: ["team/"],
   });
-  const { cache, router, jobs, tokens, effectServices, outdatedMembers } = core.thread;
+  const { cache, router, jobs, tokens, effectServices } = core.thread;
   paths.push(
     ...leasePaths([effectServices.leases, tokens.leases]),
     ...leaseQuotaPaths({
@@ -39,7 +39,6 @@ async function withQuotas(t: TestContext) {
         findMount: (...at) => router.findMount(...at),
       }),
       finished: (job) => jobs.finished(job, 20_000),
-      outdatedMembers: () => outdatedMembers,
     }),
   );
   core.startLeaderTasks();
@@ -225,12 +224,6 @@ test("deleting the last quota leaves no record", async (t) => {
     core.store.allKeys().filter((key) => key.includes("quota")),
     [],
   );
-});
-
-test("no quota can be set while a member runs an earlier version", async (t) => {
-  const { core } = await withQuotas(t);
-  core.thread.outdatedMembers.push("n2");
-  assert.match((await core.post(`${QUOTAS}/all`, { max_leases: 1 })).errors.join(), /upgrade n2 first/);
 });
 
 for (const change of ["move", "remove"] as const)

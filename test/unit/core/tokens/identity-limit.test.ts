@@ -84,10 +84,3 @@ for (const [limit, entityId] of [
     const token = { entityId: "anna", type: "service", ...limit } as Partial<TokenEntry> as TokenEntry;
     assert.equal(new Delegations(services as never).describe(token).entityId, entityId);
   });
-
-test("a limit is rejected while a member would ignore it", async () => {
-  const { core, create } = await aUser();
-  core.thread.outdatedMembers.push("node-2");
-  assert.match((await create(["parent"])).errors.join(), /upgrade node-2 first/);
-  assert.equal((await create(["parent"], { limit_identity_policies: false })).status, 200);
-});

@@ -60,11 +60,3 @@ test("a templated control group is not moved to another entity", async () => {
   assert.match(await create(...asOther), /a templated rule of controlled needs the entity of your token$/);
   assert.equal(await (await aUser()).create(...asOther), "");
 });
-
-test("a restriction is not stored while a member would ignore it", async () => {
-  const { core, create } = await aUser();
-  const parent = await childOf(core, { policies: ["creator", "controlled"] });
-  core.thread.outdatedMembers.push("old");
-  assert.match(await create({ limit_identity_policies: true }, undefined, parent), /upgrade old first/);
-  assert.equal(await create({ policies: ["controlled"] }, undefined, parent), "");
-});

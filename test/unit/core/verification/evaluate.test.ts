@@ -193,10 +193,6 @@ test("a check does not wait for a member that cannot report, and says why", () =
     [],
     ["not checked: it is unreachable"],
   ]);
-  assert.deepEqual(withSecond({ isSealed: false, featureLevel: 4 }), [
-    [],
-    ["not checked: its version has no integrity check"],
-  ]);
 });
 
 test("a check waits for a connected member only until its deadline", () => {

@@ -161,25 +161,3 @@ test("ACME issues a certificate for an ML-DSA-87 key", async () => {
   });
   assert.equal(keyTypeOf((await client.send(body.certificate)).body), "ml-dsa-87");
 });
-
-test("no ML-DSA key or role is stored while a member runs an earlier release", async () => {
-  const core = await withPki();
-  const { private_key: pem_bundle } = await done(
-    core.post("below/keys/generate/exported", { key_type: "mldsa" }),
-  );
-  core.thread.outdatedMembers.push("node-2");
-  for (const [path, body] of [
-    ["root/generate/internal", ML_DSA_ROOT],
-    ["intermediate/generate/internal", { common_name: "Sub", key_type: "mldsa" }],
-    ["keys/generate/internal", { key_type: "mldsa" }],
-    ["keys/import", { pem_bundle }],
-    ["issuers/import/bundle", { pem_bundle }],
-    ["roles/r", { key_type: "mldsa" }],
-  ] as const)
-    assert.deepEqual(
-      (await core.post(`pki/${path}`, body)).errors,
-      ["not executed: upgrade node-2 first"],
-      path,
-    );
-  await done(core.post("pki/root/generate/internal", ROOT));
-});

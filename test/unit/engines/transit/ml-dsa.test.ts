@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { createPublicKey, generateKeyPairSync } from "node:crypto";
+import { createPublicKey } from "node:crypto";
 import { test } from "node:test";
 import { pkiEngine } from "#engines/pki/pki-engine.ts";
 import { transitEngine } from "#engines/transit/transit-engine.ts";
@@ -153,22 +153,4 @@ test("an import carries OpenBao's keys, and names Vault's keys that have the sam
   assert.ok(independentMlDsa(65).verify(bytesOf(signature), MESSAGE, publicKey));
   assert.deepEqual((await core.list("old/keys")).data.keys, ["bao"]);
   assert.deepEqual(left, ["the transit key cmac", "the transit key vault"]);
-});
-
-test("no ML-DSA key is stored while a member runs an earlier release", async () => {
-  const core = await withKey({ type: "mldsa-44", ...OPEN });
-  const { backup } = await done(core.get("transit/backup/k"));
-  const public_key = String(
-    generateKeyPairSync("ml-dsa-44").publicKey.export({ format: "pem", type: "spki" }),
-  );
-  core.thread.outdatedMembers.push("node-2");
-  for (const [path, body] of [
-    ["keys/n", { type: "mldsa-44" }],
-    ["keys/n/import", { type: "mldsa-44", public_key }],
-    ["restore/n", { backup }],
-  ] as const)
-    assert.deepEqual((await core.post(`transit/${path}`, body)).errors, [
-      "not executed: upgrade node-2 first",
-    ]);
-  await made(core, "n", { type: "ed25519" });
 });

@@ -1,6 +1,5 @@
 // Decides whether a build may join a cluster or replace its members, and in which order.
 import type { Check } from "#lib/base/check.ts";
-import { FEATURES } from "#lib/base/feature-levels.ts";
 
 export interface ProgramVersion {
   /** With the commit, as in `0.1.0+30824c2d1f0a`. */
@@ -36,13 +35,7 @@ export function upgradePlan(program: Required<ProgramVersion>, cluster: RunningC
   const message = `${program.version} can join the cluster and replace any member`;
   if (others.length === 0)
     return [...checks, { name: "this version", status: "ok", message: `all members run ${program.version}` }];
-  return [
-    ...checks,
-    { name: "this version", status: "ok", message },
-    tolerance(cluster),
-    order(others),
-    ...waiting(others, level),
-  ];
+  return [...checks, { name: "this version", status: "ok", message }, tolerance(cluster), order(others)];
 }
 
 function memberCheck({ name, role, version, isHealthy, featureLevel }: RunningMember, level: number): Check {
@@ -74,14 +67,4 @@ function order(others: readonly RunningMember[]): Check {
   const message = `take a snapshot, then upgrade ${leaderLast.map(({ name }) => name).join(", then ")}`;
   const advice = "After each node, wait until all members are healthy. See docs/operate/upgrading.md.";
   return { name: "order", status: "ok", message, advice };
-}
-
-/** Features that this version supports but must not use yet. */
-function waiting(others: readonly RunningMember[], level: number): Check[] {
-  const lowest = Math.min(...others.map(({ featureLevel = level }) => featureLevel));
-  const missing = [...FEATURES]
-    .filter(([needed]) => needed > lowest && needed <= level)
-    .map(([, feature]) => feature);
-  if (missing.length === 0) return [];
-  return [{ name: "until all are upgraded", status: "ok", message: `unavailable: ${missing.join(", ")}` }];
 }

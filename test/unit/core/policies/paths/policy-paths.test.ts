@@ -5,7 +5,7 @@ import type { TokenLookup } from "#core/policies/paths/capability-paths.ts";
 import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
-import { CONTROL_GROUP, policyText, ruleText } from "#test/policies/acl-of.ts";
+import { policyText } from "#test/policies/acl-of.ts";
 import { PolicyHarness } from "#test/policies/policy-harness.ts";
 import { invalid, POLICY_TEXT, read, write } from "#test/policies/policy-requests.ts";
 
@@ -17,7 +17,7 @@ test("the activity search counts policy writes at both paths as permission chang
   );
 });
 
-async function aServer(outdated: readonly string[] = []) {
+async function aServer() {
   const paths: AnyPath<unknown>[] = [];
   const core = await aCore({
     engines: [{ type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined }],
@@ -25,7 +25,7 @@ async function aServer(outdated: readonly string[] = []) {
     namespaces: ["team/"],
     policyTexts: { app: POLICY_TEXT },
   });
-  const needs = { tokens: {} as TokenLookup, outdatedMembers: () => outdated };
+  const needs = { tokens: {} as TokenLookup };
   paths.push(
     ...policyPaths(core.thread.storedPolicies(), needs).map((path) => ({
       ...path,
@@ -34,20 +34,6 @@ async function aServer(outdated: readonly string[] = []) {
   );
   return core;
 }
-
-test("a policy is rejected while a member could not enforce it", async () => {
-  const core = await aServer(["node-2"]);
-  const newKeys = [400, "control groups and list restrictions: upgrade node-2 first"];
-  for (const [body, expected] of [
-    [{}, [204]],
-    [{ exact_allowed_parameters: true }, [400, "exact_allowed_parameters: upgrade node-2 first"]],
-    [{ policy: ruleText("a", "read", CONTROL_GROUP) }, newKeys],
-    [{ policy: ruleText("a", "list", "pagination_limit = 1") }, newKeys],
-  ] as const) {
-    const { status, errors } = await core.post("sys/policies/acl/p", { policy: POLICY_TEXT, ...body });
-    assert.deepEqual([status, ...errors], expected);
-  }
-});
 
 test("only the root namespace lists the root policy", async () => {
   const core = await aServer();

@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type RunningMember, upgradePlan } from "#apps/cli/commands/operator/upgrade-plan.ts";
-import { KNOWS_NAMESPACES, KNOWS_SITES } from "#lib/base/feature-levels.ts";
 import { COFFER_BUILD } from "#lib/base/version.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 
-const OLD = { version: "0.1.0+old", featureLevel: KNOWS_NAMESPACES };
-const NEW = { version: "0.1.0+new", featureLevel: KNOWS_SITES };
+const OLD = { version: "0.1.0+old", featureLevel: 4 };
+const NEW = { version: "0.1.0+new", featureLevel: 5 };
 
 function plan(
   program: typeof OLD,
@@ -31,7 +30,6 @@ test("a newer program replaces one member after the other, the leader last", () 
     "ok this version: 0.1.0+new can join the cluster and replace any member",
     "ok restarts: the cluster stays available while one member restarts",
     "ok order: take a snapshot, then upgrade n2, then n1",
-    "ok until all are upgraded: unavailable: disaster recovery",
   ]);
 });
 
