@@ -19,7 +19,7 @@ export const ADDRESS_KEYS = {
     defaultValue: "the first listener's address",
     ...overriddenBy("API_ADDR", "REDIRECT_ADDR", "ADVERTISE_ADDR"),
   }),
-  cluster_addr: used("Address advertised to cluster peers. Can be a template.", {
+  cluster_addr: used("Address advertised to other members. Can be a template.", {
     defaultValue: "api_addr with the port of cluster_address",
     ...overriddenBy("CLUSTER_ADDR"),
   }),

@@ -1,4 +1,4 @@
-// Copies of the root key under a seal key that was replaced (docs/decisions/replaced-seal-keys.md). They are
+// Copies of the root key under a seal key that was replaced (docs/decisions/seals.md). They are
 // ordinary copies with a reserved name, so snapshots include them and earlier releases can unseal with them.
 import { copiesIn, encodeCopies, type SealedCopy } from "./sealed-copies.ts";
 

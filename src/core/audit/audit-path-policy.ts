@@ -1,6 +1,6 @@
 // Allowed locations of audit files that are enabled through the API. A client who may enable a device chooses
 // a file that the server writes, including text from the client. This has allowed remote code execution
-// (CVE-2025-6000, CVE-2025-54997). See docs/decisions/audit-over-the-api.md.
+// (CVE-2025-6000, CVE-2025-54997). See docs/decisions/host-protection.md.
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { AuditFiles } from "./devices/torn-line.ts";

@@ -1,5 +1,5 @@
 // Counts leases toward their quotas in the transactions that create and delete them, so the counts are exact
-// on every node (docs/decisions/lease-quotas.md). A mark names the quota that counts a lease.
+// on every node (docs/decisions/transactions.md). A mark names the quota that counts a lease.
 import { oneError, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";

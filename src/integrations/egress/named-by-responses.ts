@@ -1,6 +1,6 @@
 // Restricts hosts that responses name. Discovery documents do so: Google's keys are on another host than its
 // issuer. Such a document must not lead to this machine, its link or its cloud's metadata service
-// (docs/decisions/outside.md).
+// (docs/decisions/host-protection.md).
 import { lookup as systemLookup } from "node:dns";
 import { type BlockList, isIP, type LookupFunction } from "node:net";
 import { addressList } from "#lib/address/cidr.ts";

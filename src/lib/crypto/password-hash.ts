@@ -1,5 +1,5 @@
 // Slow hashes of passwords: argon2id (RFC 9106), written as PHC strings, which include their parameters
-// (docs/decisions/passwords.md). Node runs argon2 in libuv's pool: callers limit how many run concurrently.
+// (docs/decisions/logins.md). Node runs argon2 in libuv's pool: callers limit how many run concurrently.
 import { argon2 } from "node:crypto";
 import { decodeBase64Url, encodeBase64Url } from "#lib/base/bytes.ts";
 import { equalSecrets } from "./equal.ts";

@@ -262,7 +262,7 @@ const TIMERS = {
   "raft.commitTime": "Duration of commits on the leader",
   "raft.leader.lastContact": "Time since the leader's last contact with a majority",
   "raft.fsm.apply": "Applying committed entries to the stored state, per batch",
-  "raft.replication.appendEntries.rpc": "Sending entries to a peer, until its response",
+  "raft.replication.appendEntries.rpc": "Sending entries to a member, until its response",
   "raft.boltdb.storeLogs": "Writing a group of log entries to disk",
   "wal.persistWALs": "As raft.boltdb.storeLogs",
   "wal.flushReady": "As raft.fsm.apply",

@@ -89,7 +89,7 @@ const KNOWN: readonly Known[] = [
   { step: /"max_lease_ttl":-1/, line: /errors/, why: "we say that it is no duration" },
   { step: /sys\/remount/, line: /errors/, why: "other words for a taken path" },
   { step: /auth\/people\/users\/ann/, line: /token_policies/, why: "sorted" },
-  { step: /password":"a{73}/, why: "passwords are hashed whole: docs/decisions/passwords.md" },
+  { step: /password":"a{73}/, why: "passwords are hashed whole: docs/decisions/logins.md" },
   { line: /entity_id = /, why: "identity comes later" },
   { line: /\.data\.ttl = /, why: "a second may have passed" },
   { step: /9999h/, line: /lease_duration|warnings/, why: "a maximum is kept to the millisecond" },

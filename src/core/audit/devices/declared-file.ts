@@ -1,5 +1,5 @@
 // The file of an `audit` block. The operator chose its path, so symbolic links are followed. The API never
-// follows them: see docs/decisions/audit-over-the-api.md.
+// follows them: see docs/decisions/host-protection.md.
 import fs, { constants } from "node:fs";
 import { dirname, isAbsolute, sep } from "node:path";
 import { resolveAuditPath } from "../audit-path-policy.ts";
