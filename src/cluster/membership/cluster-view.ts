@@ -1,5 +1,6 @@
 // The members of the cluster as this node sees them. The consensus thread collects it for the other threads.
 import type { Placement } from "#core/state/quorum-risks.ts";
+import type { MethodCaller } from "#lib/base/method-caller.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { MemberContact, Observation } from "#raft/grpc/peer-protocol.ts";
 import type { MemberRoute } from "./network/member-dialer.ts";
@@ -71,6 +72,22 @@ export interface ClusterStatus {
   readonly progress: readonly MemberProgress[];
   /** Index of the entry that last changed the members. */
   readonly membersIndex: number;
+}
+
+/** The members as the consensus thread has applied them. A request thread's own view may be older. */
+export interface ClusterState extends Pick<ClusterView, "ids" | "members"> {
+  readonly status: ClusterStatus;
+}
+
+/** The status is read first, so `members` is never older than its `membersIndex`. */
+export async function readClusterState(
+  consensus: MethodCaller<{ clusterStatus(): ClusterStatus; clusterView(): ClusterView }>,
+): Promise<ClusterState> {
+  const [status, { ids, members }] = await Promise.all([
+    consensus.call("clusterStatus"),
+    consensus.call("clusterView"),
+  ]);
+  return { status, ids, members };
 }
 
 /** With external storage, members can share a node ID. Such an ID gets the cluster address as a suffix. */

@@ -1,12 +1,15 @@
-// Commits changes of the membership: Raft's change of voters and learners, with the members' records.
+// The one place that changes the membership: Raft's voters and learners, together with the members' records.
 import { Transaction } from "#core/state/transaction.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import { encodePayload } from "#storage/entry-payload.ts";
+import { type ClusterState, readClusterState } from "./cluster-view.ts";
 import type { ConsensusCaller } from "./consensus-methods.ts";
 import type { MembershipDependencies } from "./dependencies.ts";
+import { memberKey, memberRecord } from "./member.ts";
 
 export type MembershipSteps = ConfChange["steps"];
 
@@ -24,31 +27,41 @@ export class MembershipChanges {
   }
 
   /**
-   * Commits the steps that `decide` returns, and what it wrote. If the members or the records that it checked
-   * have changed meanwhile, `decide` runs again on the newer state.
+   * Commits the steps that `decide` returns, and what it wrote, on exactly the members that it was shown. If
+   * they or the records that it read have changed meanwhile, `decide` runs again. So every condition of a change
+   * belongs inside `decide`.
    * @param decide returns `undefined` when there is nothing to do
    * @param origin the request that causes the change, for the list of lost writes
-   * @throws VaultError, and what `decide` throws
+   * @returns whether a change was committed @throws VaultError, and what `decide` throws
    */
   async run(
-    decide: (transaction: Transaction) => Promise<MembershipSteps | undefined>,
+    decide: (transaction: Transaction, cluster: ClusterState) => MaybePromise<MembershipSteps | undefined>,
     origin?: WriteOrigin,
-  ): Promise<void> {
+  ): Promise<boolean> {
     const { store, barrier, cache, clock, logTimeMs, pause, status } = this.#thread;
     const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS + status.get("slackMs");
     for (;;) {
-      const { membersIndex } = await this.#consensus.call("clusterStatus");
+      const cluster = await readClusterState(this.#consensus);
       cache.refresh();
       const writtenBy = status.get("otherSites") === 1 ? origin : undefined;
       const transaction = new Transaction({ store, barrier, nowMs: logTimeMs(), writtenBy });
-      const steps = await decide(transaction);
-      if (steps === undefined) return;
-      const outcome = await this.#propose(transaction, steps, membersIndex);
-      if (outcome.kind === "committed") return;
+      const steps = await decide(transaction, cluster);
+      if (steps === undefined) return false;
+      for (const { action, nodeId } of steps) if (action !== "remove") this.#requireNotRemoved(nodeId);
+      const outcome = await this.#propose(transaction, steps, cluster.status.membersIndex);
+      if (outcome.kind === "committed") return true;
       const mayRepeat = outcome.kind === "conflict" || outcome.kind === "busy";
       if (!mayRepeat || clock.monotonicMs() > deadlineMs) throw rejectionOf(outcome);
       await pause(PAUSE_MS);
     }
+  }
+
+  /** A removed node may have lost its log or its votes, so its Raft ID never returns. */
+  #requireNotRemoved(incarnation: number): void {
+    const stored = this.#thread.store.get(memberKey(incarnation));
+    if (!stored || memberRecord.decode(stored.value).removedAtMs === undefined) return;
+    const message = "this node was removed from the cluster: it can join again with an empty data directory";
+    throw new VaultError("invalid_request", message);
   }
 
   #propose(transaction: Transaction, steps: MembershipSteps, membersIndex: number): Promise<Outcome> {

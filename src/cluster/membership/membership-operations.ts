@@ -14,7 +14,7 @@ import {
   readAutopilot,
 } from "./autopilot/autopilot-config.ts";
 import { autopilotState } from "./autopilot/autopilot-state.ts";
-import { type ClusterStatus, type MemberView, withDistinctIds } from "./cluster-view.ts";
+import { type ClusterStatus, type MemberView, readClusterState, withDistinctIds } from "./cluster-view.ts";
 import type { ClusterDependencies, MembershipDependencies } from "./dependencies.ts";
 import { Admission, type AdmissionOptions } from "./joining/admission.ts";
 import type { ChallengedNode, JoinResponse } from "./joining/join-protocol.ts";
@@ -237,7 +237,7 @@ export class MembershipOperations {
   }
 
   /** @throws VaultError for no such member, or too few reachable voters, and what `decide` throws */
-  #change(
+  async #change(
     serverId: string,
     origin: WriteOrigin | undefined,
     decide: (
@@ -246,8 +246,8 @@ export class MembershipOperations {
       status: ClusterStatus,
     ) => MembershipSteps | undefined,
   ): Promise<void> {
-    return this.changes.run(async (transaction) => {
-      const { status, members } = await this.#read();
+    await this.changes.run((transaction, cluster) => {
+      const [status, members] = [cluster.status, withDistinctIds(cluster.members)];
       const member = members.find(({ nodeId }) => nodeId === serverId);
       if (!member) throw unknownMember(serverId, members);
       transaction.note?.add("server_id", serverId);
@@ -259,11 +259,7 @@ export class MembershipOperations {
   }
 
   async #read(): Promise<{ status: ClusterStatus; members: readonly MemberView[] }> {
-    const { consensus } = this.#options.cluster;
-    const [status, { members }] = await Promise.all([
-      consensus.call("clusterStatus"),
-      consensus.call("clusterView"),
-    ]);
+    const { status, members } = await readClusterState(this.#options.cluster.consensus);
     return { status, members: withDistinctIds(members) };
   }
 }

@@ -18,9 +18,9 @@ export function ownRecordTask({ thread, changes, request }: OwnRecordOptions): P
   const { store, logger, pause } = thread;
   const work = async (): Promise<void> => {
     const { incarnation, nodeId, clusterAddr, forwardingAddr, pins } = request();
-    if (store.get(memberKey(incarnation)) !== undefined) return;
     const contact = { incarnation, clusterAddr, forwardingAddr, pins };
-    await changes.run(async (transaction) => {
+    await changes.run((transaction) => {
+      if (store.get(memberKey(incarnation)) !== undefined) return undefined;
       writeMember(transaction, { ...contact, nodeId, wantsVote: true, joinedAtMs: transaction.nowMs });
       return [{ action: "update", nodeId: incarnation }];
     });

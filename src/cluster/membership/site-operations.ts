@@ -8,7 +8,7 @@ import type { KvReader } from "#storage/kv-store.ts";
 import { DEFAULT_AUTOPILOT } from "./autopilot/autopilot-config.ts";
 import { healthOf, type MemberHealth, observedMembers } from "./autopilot/autopilot-plan.ts";
 import { type SiteMoveStep, siteMoveStep } from "./autopilot/site-move-plan.ts";
-import type { ClusterStatus, MemberView } from "./cluster-view.ts";
+import { type ClusterStatus, type MemberView, readClusterState } from "./cluster-view.ts";
 import type { ConsensusCaller } from "./consensus-methods.ts";
 import {
   MAIN_SITE_KEY,
@@ -96,10 +96,7 @@ export class SiteOperations {
   }
 
   async #see(): Promise<Seen> {
-    const [status, { members }] = await Promise.all([
-      this.#consensus.call("clusterStatus"),
-      this.#consensus.call("clusterView"),
-    ]);
+    const { status, members } = await readClusterState(this.#consensus);
     const health = observedMembers(status, members).map((member) =>
       healthOf(member, DEFAULT_AUTOPILOT, status.lastIndex),
     );

@@ -2,18 +2,17 @@
 // moves the votes to another site, records the primary site, and updates the records of members that report a
 // new name, site, address or certificate.
 import { LeaderTask } from "#core/state/leader-task.ts";
+import type { Transaction } from "#core/state/transaction.ts";
 import { SET_ASIDE, type WorkGuard } from "#core/state/work-guard.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import type { MemberView } from "../cluster-view.ts";
+import type { ClusterState, MemberView } from "../cluster-view.ts";
 import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
 import { FAILOVER_KEYS_KEY, withFailoverKey } from "../lineage/failover-signature.ts";
 import {
   MAIN_SITE_KEY,
-  type MainSite,
   mainSiteOf,
   mainSiteRecord,
   SITE_MOVE_KEY,
-  type SiteMove,
   siteMoveRecord,
   unlessRestoredOver,
   votesHere,
@@ -43,6 +42,23 @@ export interface AutopilotOptions {
 
 type Step = AutopilotStep | SiteMoveStep | ScaleDownStep;
 
+/** What one round does. */
+interface Action {
+  readonly steps?: MembershipSteps;
+  /** The member that is to lead next. */
+  readonly successor?: number;
+  /** Logged when the steps have committed, and before a transfer of leadership. */
+  readonly log?: readonly [
+    level: "info" | "warn",
+    message: string,
+    fields: Record<string, string | undefined>,
+  ];
+  /** The next round follows shortly. */
+  readonly isUrgent?: boolean;
+  /** The votes are moving to another site, and this leader must not delay that. */
+  readonly isMoving?: boolean;
+}
+
 /** Interval of the rounds while a member waits for its vote. */
 const SHORT_INTERVAL_MS = 100;
 
@@ -70,60 +86,49 @@ export class Autopilot extends LeaderTask {
 
   /** @returns the time until the next round */
   async #run(): Promise<number> {
-    const { cluster, logger, intervalMs } = this.#options;
-    let isMoving = false;
-    let isUrgent = false;
+    const { changes, handOver, logger, intervalMs } = this.#options;
+    let action: Action = {};
     try {
       await this.#scaleDown?.refresh();
-      const step = await this.#nextStep();
-      isUrgent = step?.kind === "release";
-      isMoving = step?.kind === "hand-over" || step?.kind === "wait";
-      if (step !== undefined) await this.#take(step);
-      else if (!(await this.#recordMainSite())) await this.#updateOneRecord();
-      if (!isMoving) await this.#maintainSiteRecords();
+      await changes.run((transaction, cluster) => {
+        action = this.#decide(transaction, cluster);
+        return action.steps;
+      });
+      if (action.log) logger[action.log[0]](action.log[1], action.log[2]);
+      if (action.successor !== undefined) await handOver(action.successor);
+      if (!action.isMoving) await this.#maintainSiteRecords();
     } catch (error) {
       logger.warn("an autopilot step failed", { reason: (error as Error).message });
     }
-    const isVoteDue = this.#candidates(cluster.members.members).some(
-      ({ isVoter, wantsVote }) => !isVoter && wantsVote,
-    );
-    return isVoteDue || isMoving || isUrgent ? SHORT_INTERVAL_MS : intervalMs;
+    return action.isUrgent || action.isMoving ? SHORT_INTERVAL_MS : intervalMs;
   }
 
-  async #nextStep(): Promise<Step | undefined> {
-    const { cluster, thread } = this.#options;
-    const [status, { members }] = await Promise.all([
-      cluster.consensus.call("clusterStatus"),
-      cluster.consensus.call("clusterView"),
-    ]);
-    if (!status.isOpenLeader || thread.barrier.isSealed) return undefined;
-    thread.cache.refresh();
-    const config = thread.cache.read(autopilotRecord, AUTOPILOT_KEY).value ?? DEFAULT_AUTOPILOT;
-    const move = this.#move;
-    const observed = observedMembers(status, move ? members : this.#candidates(members));
+  #decide(transaction: Transaction, cluster: ClusterState): Action {
+    const { status, members } = cluster;
+    const leader = members.find(({ incarnation }) => incarnation === status.leader);
+    if (!leader || !status.isOpenLeader || this.#options.thread.barrier.isSealed) return {};
+    const config = transaction.read(autopilotRecord, AUTOPILOT_KEY) ?? DEFAULT_AUTOPILOT;
+    const move = unlessRestoredOver(() => transaction.read(siteMoveRecord, SITE_MOVE_KEY));
+    const recorded = unlessRestoredOver(() => transaction.read(mainSiteRecord, MAIN_SITE_KEY));
+    const candidates = this.#candidates(cluster, mainSiteOf(recorded, leader));
+    const observed = observedMembers(status, move ? members : candidates);
     const health = observed.map((member) => healthOf(member, config, status.lastIndex));
-    if (move) return siteMoveStep(health, move.to, status.committed);
-    return (
-      this.#scaleDown?.nextStep(health, status.committed) ?? autopilotStep(health, config, status.committed)
-    );
-  }
-
-  get #move(): SiteMove | undefined {
-    return unlessRestoredOver(() => this.#options.thread.cache.read(siteMoveRecord, SITE_MOVE_KEY).value);
-  }
-
-  get #recordedMainSite(): MainSite | undefined {
-    return unlessRestoredOver(() => this.#options.thread.cache.read(mainSiteRecord, MAIN_SITE_KEY).value);
+    const step = move
+      ? siteMoveStep(health, move.to, status.committed)
+      : (this.#scaleDown?.nextStep(cluster, health) ?? autopilotStep(health, config, status.committed));
+    let action: Action;
+    if (step?.kind === "settle") action = settleMove(transaction, leader, step.steps);
+    else if (step) action = actionOf(step, transaction, members);
+    else if (!recorded && leader.site !== undefined) action = recordMainSite(transaction, leader);
+    else action = this.#updateOneRecord(transaction, members);
+    const isVoteDue = candidates.some(({ isVoter, wantsVote }) => !isVoter && wantsVote);
+    return isVoteDue ? { ...action, isUrgent: true } : action;
   }
 
   /** Departing members and those of other sites get no vote, regardless of `wantsVote`. */
-  #candidates(members: readonly MemberView[]): readonly MemberView[] {
-    const { thread, cluster } = this.#options;
-    if (thread.barrier.isSealed) return [];
-    const leader = cluster.members.member(thread.status.get("leader"));
-    const mainSite = mainSiteOf(this.#recordedMainSite, leader);
-    const departing = this.#scaleDown?.departing;
-    return members.map((member) => ({
+  #candidates(cluster: ClusterState, mainSite: string | undefined): readonly MemberView[] {
+    const departing = this.#scaleDown?.departing(cluster);
+    return cluster.members.map((member) => ({
       ...member,
       wantsVote: member.wantsVote && votesHere(member, mainSite) && !departing?.has(member.incarnation),
     }));
@@ -135,99 +140,38 @@ export class Autopilot extends LeaderTask {
     const { status, barrier, store } = thread;
     const hasSites = cluster.members.members.some(({ site }) => site !== undefined);
     if (!hasSites || !status.isOpenLeader || barrier.isSealed) return;
-    const keys = barrier.withFirstKey((key) => withFailoverKey(store.get(FAILOVER_KEYS_KEY)?.value, key));
-    const unreadable = [MAIN_SITE_KEY, SITE_MOVE_KEY].filter((key) => {
-      const stored = store.get(key);
-      return stored && !unlessRestoredOver(() => barrier.decrypt(key, stored.value));
-    });
-    if (!keys && unreadable.length === 0) return;
-    await changes.run(async (transaction) => {
+    await changes.run((transaction) => {
+      const keys = barrier.withFirstKey((key) => withFailoverKey(store.get(FAILOVER_KEYS_KEY)?.value, key));
+      const unreadable = [MAIN_SITE_KEY, SITE_MOVE_KEY].filter((key) => {
+        const stored = store.get(key);
+        return stored && !unlessRestoredOver(() => barrier.decrypt(key, stored.value));
+      });
       if (keys) transaction.putPlain(FAILOVER_KEYS_KEY, keys);
       for (const key of unreadable) transaction.delete(key);
-      return [{ action: "update", nodeId: status.get("leader") }];
+      return transaction.hasWrites ? [{ action: "update", nodeId: status.get("leader") }] : undefined;
     });
-  }
-
-  /** @returns whether it was due: this node leads, has a site, and none is recorded */
-  async #recordMainSite(): Promise<boolean> {
-    const { thread, cluster, changes, logger } = this.#options;
-    if (!thread.status.isOpenLeader || thread.barrier.isSealed || this.#recordedMainSite) return false;
-    const leader = cluster.members.member(thread.status.get("leader"));
-    if (leader?.site === undefined) return false;
-    const { site, incarnation } = leader;
-    await changes.run(async (transaction) => {
-      transaction.write(mainSiteRecord, MAIN_SITE_KEY, { site, sinceMs: transaction.nowMs });
-      return [{ action: "update", nodeId: incarnation }];
-    });
-    logger.info("recorded the primary site: only its nodes become voters", { site });
-    return true;
-  }
-
-  async #take(step: Step): Promise<void> {
-    const { changes, logger, cluster, handOver } = this.#options;
-    if (step.kind === "wait") return;
-    if (step.kind === "transfer" || step.kind === "demote" || step.kind === "release")
-      return await this.#scaleDown?.take(step);
-    if (step.kind === "settle") return this.#settle(step.steps);
-    if (step.kind === "hand-over") {
-      logger.info("transferring leadership to another site", {
-        member: cluster.members.member(step.incarnation)?.nodeId,
-      });
-      return await handOver(step.incarnation);
-    }
-    if (step.kind === "promote") {
-      await changes.run(async () =>
-        step.incarnations.map((nodeId) => ({ action: "add-voter" as const, nodeId })),
-      );
-      for (const id of step.incarnations) {
-        const member = cluster.members.member(id)?.nodeId ?? String(id);
-        logger.info("promoted a member to voter", { member });
-      }
-      return;
-    }
-    const dead = cluster.members.member(step.incarnation);
-    if (!dead) return;
-    logger.warn("removing a dead member", { member: dead.nodeId });
-    await changes.run(async (transaction) => {
-      markRemoved(transaction, dead);
-      return [{ action: "remove", nodeId: dead.incarnation }];
-    });
-  }
-
-  /** Completes the move with one entry. This node leads and belongs to the new primary site. */
-  async #settle(steps: MembershipSteps): Promise<void> {
-    const { changes, logger, thread } = this.#options;
-    const { to: site } = this.#move ?? {};
-    if (site === undefined) return;
-    await changes.run(async (transaction) => {
-      transaction.write(mainSiteRecord, MAIN_SITE_KEY, { site, sinceMs: transaction.nowMs });
-      transaction.delete(SITE_MOVE_KEY);
-      return steps.length > 0 ? steps : [{ action: "update", nodeId: thread.status.get("leader") }];
-    });
-    logger.info("moved the primary to another site", { site });
   }
 
   /** One record per round; the next round finds the next. */
-  async #updateOneRecord(): Promise<void> {
-    const { thread, cluster, changes, verifier, logger } = this.#options;
-    if (!thread.status.isOpenLeader || thread.barrier.isSealed) return;
-    for (const view of cluster.members.members) {
+  #updateOneRecord(transaction: Transaction, members: readonly MemberView[]): Action {
+    const { thread, verifier } = this.#options;
+    for (const view of members) {
       const stored = thread.store.get(memberKey(view.incarnation));
-      const next =
-        stored && updatedRecord(memberRecord.decode(stored.value), view, (name) => this.#isTaken(name, view));
+      const isTaken = (name: string): boolean => this.#isTaken(name, view, members);
+      const next = stored && updatedRecord(memberRecord.decode(stored.value), view, isTaken);
       if (next === undefined || !verifier.isGenuine(view.incarnation)) continue;
-      await changes.run(async (transaction) => {
-        writeMember(transaction, next);
-        return [{ action: "update", nodeId: next.incarnation }];
-      });
-      logger.info("updated the record of a member", { member: next.nodeId, address: next.clusterAddr });
-      return;
+      writeMember(transaction, next);
+      return {
+        steps: [{ action: "update", nodeId: next.incarnation }],
+        log: ["info", "updated the record of a member", { member: next.nodeId, address: next.clusterAddr }],
+      };
     }
+    return {};
   }
 
   /** Whether another member has the name. Logs a conflict once. */
-  #isTaken(name: string, { incarnation, nodeId }: MemberView): boolean {
-    const other = this.#options.cluster.members.named(name);
+  #isTaken(name: string, { incarnation, nodeId }: MemberView, members: readonly MemberView[]): boolean {
+    const other = members.find((member) => member.nodeId === name);
     if (other === undefined || other.incarnation === incarnation) return false;
     const conflict = `${incarnation}/${name}`;
     if (this.#loggedConflict !== conflict) {
@@ -237,4 +181,66 @@ export class Autopilot extends LeaderTask {
     this.#loggedConflict = conflict;
     return true;
   }
+}
+
+function actionOf(
+  step: Exclude<Step, { kind: "settle" }>,
+  transaction: Transaction,
+  members: readonly MemberView[],
+): Action {
+  if (step.kind === "wait") return { isMoving: true };
+  const ids = "incarnations" in step ? step.incarnations : [step.incarnation];
+  const named = members.filter(({ incarnation }) => ids.includes(incarnation));
+  const fields = { member: named.map(({ nodeId }) => nodeId).join(", ") };
+  const stepsOf = (action: MembershipSteps[number]["action"]): MembershipSteps => {
+    if (action === "remove") for (const member of named) markRemoved(transaction, member);
+    return ids.map((nodeId) => ({ action, nodeId }));
+  };
+  switch (step.kind) {
+    case "promote":
+      return { steps: stepsOf("add-voter"), log: ["info", "promoted a member to voter", fields] };
+    case "remove":
+      return { steps: stepsOf("remove"), log: ["warn", "removed a dead member", fields] };
+    case "hand-over":
+      return {
+        successor: step.incarnation,
+        isMoving: true,
+        log: ["info", "transferring leadership to another site", fields],
+      };
+    case "transfer":
+      return {
+        successor: step.incarnation,
+        log: ["info", "scaling down: transferring leadership to a remaining member", fields],
+      };
+    case "demote":
+      return {
+        steps: stepsOf("add-learner"),
+        log: ["info", "scaling down: demoted the departing members to non-voters", fields],
+      };
+    case "release":
+      return {
+        steps: stepsOf("remove"),
+        isUrgent: true,
+        log: ["info", "scaling down: removed a departing member", fields],
+      };
+  }
+}
+
+function recordMainSite(transaction: Transaction, { site = "", incarnation }: MemberView): Action {
+  transaction.write(mainSiteRecord, MAIN_SITE_KEY, { site, sinceMs: transaction.nowMs });
+  return {
+    steps: [{ action: "update", nodeId: incarnation }],
+    log: ["info", "recorded the primary site: only its nodes become voters", { site }],
+  };
+}
+
+/** Completes the move with one entry. The leader belongs to the new primary site. */
+function settleMove(transaction: Transaction, leader: MemberView, steps: MembershipSteps): Action {
+  const recorded = recordMainSite(transaction, leader);
+  transaction.delete(SITE_MOVE_KEY);
+  return {
+    ...recorded,
+    ...(steps.length > 0 && { steps }),
+    log: ["info", "moved the primary to another site", { site: leader.site }],
+  };
 }

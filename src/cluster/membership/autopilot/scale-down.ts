@@ -1,10 +1,8 @@
-// Autopilot's part in scaling down: follows the replica count of a StatefulSet, and takes the planned steps.
+// Autopilot's part in scaling down: follows the replica count of a StatefulSet.
 
+import type { Clock } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
-import { markRemoved } from "../member.ts";
-import type { MembershipChanges } from "../membership-changes.ts";
-import type { HandOver } from "../transfer-leadership.ts";
+import type { ClusterState } from "../cluster-view.ts";
 import type { MemberHealth } from "./autopilot-plan.ts";
 import {
   departingMembers,
@@ -14,10 +12,7 @@ import {
 } from "./scale-down-plan.ts";
 
 export interface ScaleDownOptions {
-  readonly thread: MembershipDependencies;
-  readonly cluster: ClusterDependencies;
-  readonly changes: MembershipChanges;
-  readonly handOver: HandOver;
+  readonly thread: { readonly clock: Clock };
   /** @throws Error with the cause */
   readonly readSize: () => Promise<StatefulSetSize>;
   readonly logger: Logger;
@@ -40,10 +35,9 @@ export class ScaleDown {
   }
 
   /** Raft IDs of the members that must not vote, by the last known replica count. */
-  get departing(): ReadonlySet<number> {
-    const { thread, cluster } = this.#options;
-    const leader = cluster.members.member(thread.status.get("leader"));
-    return this.#size && leader ? departingMembers(cluster.members.members, leader, this.#size) : new Set();
+  departing({ status, members }: ClusterState): ReadonlySet<number> {
+    const leader = members.find(({ incarnation }) => incarnation === status.leader);
+    return this.#size && leader ? departingMembers(members, leader, this.#size) : new Set();
   }
 
   /** Reads the replica count. Never rejects. */
@@ -69,31 +63,13 @@ export class ScaleDown {
   }
 
   /** An outdated replica count removes no member: the StatefulSet may have grown since. */
-  nextStep(members: readonly MemberHealth[], committed: number): ScaleDownStep | undefined {
+  nextStep(cluster: ClusterState, members: readonly MemberHealth[]): ScaleDownStep | undefined {
     if (this.#hasFailed) return undefined;
     const isDrained = this.#options.thread.clock.monotonicMs() - this.#changedAtMs >= DRAIN_MS;
-    return scaleDownStep(members, { departing: this.departing, isDrained }, committed);
-  }
-
-  async take(step: ScaleDownStep): Promise<void> {
-    const { cluster, changes, logger, handOver } = this.#options;
-    if (step.kind === "demote") {
-      await changes.run(async () =>
-        step.incarnations.map((nodeId) => ({ action: "add-learner" as const, nodeId })),
-      );
-      const members = step.incarnations.map((id) => cluster.members.member(id)?.nodeId).join(", ");
-      return logger.info("scaling down: demoted the departing members to non-voters", { members });
-    }
-    const member = cluster.members.member(step.incarnation);
-    if (!member) return;
-    if (step.kind === "transfer") {
-      logger.info("scaling down: transferring leadership to a remaining member", { member: member.nodeId });
-      return await handOver(member.incarnation);
-    }
-    await changes.run(async (transaction) => {
-      markRemoved(transaction, member);
-      return [{ action: "remove", nodeId: member.incarnation }];
-    });
-    logger.info("scaling down: removed a departing member", { member: member.nodeId });
+    return scaleDownStep(
+      members,
+      { departing: this.departing(cluster), isDrained },
+      cluster.status.committed,
+    );
   }
 }

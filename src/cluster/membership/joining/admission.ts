@@ -5,7 +5,7 @@ import { parseMemberAddress } from "#lib/address/host-port.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { MemberView } from "../cluster-view.ts";
+import { type MemberView, readClusterState } from "../cluster-view.ts";
 import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
 import { type Member, markRemoved, memberKey, memberRecord, writeMember } from "../member.ts";
 import type { MembershipChanges, MembershipSteps } from "../membership-changes.ts";
@@ -70,10 +70,13 @@ export class Admission {
     const request = joinRequestOf(answer);
     const key = this.#provenKey(answer, request);
     try {
-      await this.#options.changes.run((transaction) => this.#decide(transaction, request), {
-        request: { path: "sys/storage/raft/join", operation: "update" },
-        targets: [{ type: "server_id", id: request.nodeId }],
-      });
+      await this.#options.changes.run(
+        (transaction, { members }) => this.#decide(transaction, members, request),
+        {
+          request: { path: "sys/storage/raft/join", operation: "update" },
+          targets: [{ type: "server_id", id: request.nodeId }],
+        },
+      );
       return await this.#acceptance(key, answer.challenge, request);
     } finally {
       key.fill(0);
@@ -94,11 +97,7 @@ export class Admission {
   }
 
   async #acceptance(key: Uint8Array, challenge: string, request: JoinRequest): Promise<JsonObject> {
-    const { consensus } = this.#options.cluster;
-    const [view, status] = await Promise.all([
-      consensus.call("clusterView"),
-      consensus.call("clusterStatus"),
-    ]);
+    const { status, ...view } = await readClusterState(this.#options.cluster.consensus);
     if (!view.ids) throw new VaultError("internal", "an initialized cluster has an ID");
     const { recoveredFrom, ...ids } = view.ids;
     const acceptance = { ...ids, index: status.membersIndex, members: view.members };
@@ -118,16 +117,14 @@ export class Admission {
   }
 
   /** @returns `undefined` if the membership is unchanged. @throws VaultError if the node may not join */
-  async #decide(transaction: Transaction, request: JoinRequest): Promise<MembershipSteps | undefined> {
+  async #decide(
+    transaction: Transaction,
+    members: readonly MemberView[],
+    request: JoinRequest,
+  ): Promise<MembershipSteps | undefined> {
     const { incarnation, nodeId, site, clusterAddr, forwardingAddr, pins, isNonVoter } = request;
-    const { members } = await this.#options.cluster.consensus.call("clusterView");
     const stored = this.#options.thread.store.get(memberKey(incarnation));
     const known = stored && memberRecord.decode(stored.value);
-    if (known?.removedAtMs !== undefined) {
-      const message =
-        "this node was removed from the cluster: it can join again with an empty data directory";
-      throw new VaultError("invalid_request", message);
-    }
     const contact = { incarnation, clusterAddr, forwardingAddr, pins };
     if (known) {
       if (known.clusterAddr !== clusterAddr) await this.#requireNoCopy(known);
@@ -185,7 +182,7 @@ export class Admission {
 
 /** Handles a member that joins again, perhaps at another address. */
 function rejoin(transaction: Transaction, member: Member, known: Member): MembershipSteps | undefined {
-  if (JSON.stringify(member) === JSON.stringify(known)) return undefined;
+  if (known.removedAtMs === undefined && JSON.stringify(member) === JSON.stringify(known)) return undefined;
   writeMember(transaction, member);
   return [{ action: "update", nodeId: member.incarnation }];
 }

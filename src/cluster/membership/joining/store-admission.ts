@@ -7,6 +7,7 @@ import type { Transaction } from "#core/state/transaction.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { FEATURE_LEVEL } from "#lib/base/feature-levels.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { AutopilotOptions } from "../autopilot/autopilot.ts";
 import type { ClusterStatus, MemberProgress } from "../cluster-view.ts";
@@ -110,17 +111,11 @@ class StoreAdmission {
   }
 
   async look(): Promise<void> {
-    const { cluster, changes, thread } = this.#options;
+    const { cluster, thread } = this.#options;
     for (const { id, application } of await cluster.consensus.call("applicants")) {
       const member = this.#provenMember(id, application);
       if (member === undefined) thread.logger.warn("a node without the cluster's keys tried to join");
-      else {
-        await changes.run((transaction) => this.#admit(transaction, member));
-        thread.logger.info("a node has joined the cluster", {
-          member: member.nodeId,
-          address: member.clusterAddr,
-        });
-      }
+      else await this.#admit(member);
       await cluster.consensus.call("applicantResponded", { id });
     }
     await this.#forgetOne();
@@ -142,8 +137,20 @@ class StoreAdmission {
     }
   }
 
-  async #admit(transaction: Transaction, member: Member): Promise<MembershipSteps> {
-    const { membership } = await this.#options.cluster.consensus.call("clusterStatus");
+  /** A removed node is rejected, and must not hold up the other applicants. */
+  async #admit(member: Member): Promise<void> {
+    const { changes, thread } = this.#options;
+    const node = { member: member.nodeId, address: member.clusterAddr };
+    try {
+      await changes.run((transaction, { status }) => this.#admission(transaction, status, member));
+      thread.logger.info("a node has joined the cluster", node);
+    } catch (error) {
+      if (!(error instanceof VaultError && error.code === "invalid_request")) throw error;
+      thread.logger.warn("rejected a node that tried to join", { ...node, reason: error.message });
+    }
+  }
+
+  #admission(transaction: Transaction, { membership }: ClusterStatus, member: Member): MembershipSteps {
     const replaced = membership.voters.filter(
       (id) => id !== member.incarnation && this.#isFormer(id, member),
     );
@@ -190,18 +197,17 @@ class StoreAdmission {
 
   async #forgetOne(): Promise<void> {
     const { cluster, changes, thread } = this.#options;
-    const status = await cluster.consensus.call("clusterStatus");
-    const gone = status.progress.find(
-      (one) => one.incarnation !== status.leader && this.#isGone(one, status),
-    );
-    if (gone === undefined) return;
-    const { incarnation } = gone;
-    const member = cluster.members.member(incarnation)?.nodeId;
-    await changes.run(async (transaction) => {
-      forget(transaction, incarnation);
-      return [{ action: "remove", nodeId: incarnation }];
+    let member: string | undefined;
+    const hasChanged = await changes.run((transaction, { status }) => {
+      const gone = status.progress.find(
+        (one) => one.incarnation !== status.leader && this.#isGone(one, status),
+      );
+      if (gone === undefined) return undefined;
+      member = cluster.members.member(gone.incarnation)?.nodeId;
+      forget(transaction, gone.incarnation);
+      return [{ action: "remove", nodeId: gone.incarnation }];
     });
-    thread.logger.info("removed a member that no longer exists", { member });
+    if (hasChanged) thread.logger.info("removed a member that no longer exists", { member });
   }
 }
 

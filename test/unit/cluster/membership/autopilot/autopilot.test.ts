@@ -10,6 +10,7 @@ import {
   SITE_MOVE_KEY,
   siteMoveRecord,
 } from "#cluster/membership/main-site.ts";
+import { markRemoved } from "#cluster/membership/member.ts";
 import { transact } from "../../../core/tokens/stage/token-state.ts";
 import { aLeader, type Described, PIN } from "../stage/a-leader.ts";
 
@@ -61,6 +62,42 @@ test("a dead member is removed only once the cleanup is enabled", async (t) => {
     changeAutopilot(transaction, { cleansUpDeadServers: true, minQuorum: 3 }),
   );
   assert.deepEqual([await round(), stored(4)?.removedAtMs], [["remove 4", 2000], core.clock.logTimeMs()]);
+});
+
+/** An operator's `remove-peer` commits between autopilot's decision and its proposal. */
+function removeMeanwhile({ calls, members, status }: Awaited<ReturnType<typeof aPilot>>, id: number) {
+  const propose = calls.changeMembership;
+  calls.changeMembership = (change) => {
+    calls.changeMembership = propose as never;
+    members.splice(id - 1, 1);
+    status.membersIndex++;
+    return propose?.(change);
+  };
+}
+
+test("a member that is removed while its promotion waits gets no vote", async (t) => {
+  const pilot = await aPilot(t, [{}, LEARNER]);
+  removeMeanwhile(pilot, 2);
+  assert.deepEqual(await pilot.round(), [2000]);
+});
+
+test("a dead member stays if another removal has reached min_quorum meanwhile", async (t) => {
+  const pilot = await aPilot(t, [{}, {}, { heardMsAgo: 86_400_000 }, {}]);
+  await transact(pilot.core, (transaction) =>
+    changeAutopilot(transaction, { cleansUpDeadServers: true, minQuorum: 3 }),
+  );
+  removeMeanwhile(pilot, 4);
+  assert.deepEqual(await pilot.round(), [2000]);
+});
+
+test("no change brings a removed Raft ID back", async () => {
+  const { core, parts, members } = await aLeader({}, {});
+  await transact(core, (transaction) => markRemoved(transaction, members[1] as never));
+  for (const action of ["add-voter", "add-learner", "update"] as const)
+    await assert.rejects(
+      parts.changes.run(() => [{ action, nodeId: 2 }]),
+      /was removed from the cluster/,
+    );
 });
 
 test("the leader's site is recorded once, with the failover key, and other sites get no vote", async (t) => {
