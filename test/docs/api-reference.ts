@@ -1,5 +1,4 @@
 // Renders docs/reference/http-api.md, and a page of endpoints for each mount, from the path declarations.
-// A page describes each parameter once. Other endpoints name it, and link to that description.
 
 import { listFields } from "#sdk/framework/list-names.ts";
 import { ROTATION_FIELDS } from "#sdk/framework/rotation-schedule.ts";
@@ -7,6 +6,7 @@ import { TOKEN_FIELDS } from "#sdk/framework/token-settings.ts";
 import type { Field, Fields } from "#sdk/logical/fields/field.ts";
 import { type DeclaredMount, declaredMounts, type Paths } from "#test/declared-paths.ts";
 import { madeTable } from "#test/security/made-tables.ts";
+import { DescribedOnce } from "./described-once.ts";
 
 const METHODS = [
   ["read", "GET"],
@@ -29,8 +29,7 @@ const SHARED_GROUPS: Readonly<Record<string, Fields>> = {
   Token: TOKEN_FIELDS,
   Rotation: ROTATION_FIELDS,
 };
-/** A link saves a reader nothing if it replaces fewer rows. */
-const MIN_LINKED_ROWS = 2;
+const HEAD = ["Parameter", "Type", "Description"];
 
 interface Parameter {
   readonly name: string;
@@ -64,7 +63,7 @@ export function apiReference(): string {
     ),
     ...Object.entries(SHARED_GROUPS).flatMap(([title, fields]) => [
       `## ${title} parameters`,
-      tableOf(parametersOf({ fields })),
+      madeTable(HEAD, rowsOf(parametersOf({ fields }))),
     ]),
   ].join("\n\n");
 }
@@ -88,7 +87,7 @@ function fileOf({ path, version }: DeclaredMount): string {
 }
 
 function pageOf(mount: DeclaredMount): string {
-  const described = new Map<string, readonly Parameter[]>();
+  const described = new DescribedOnce(HEAD, 2);
   const sections = endpointsOf(mount)
     .map((endpoint) => ({ route: endpoint.routes[0], blocks: sectionOf(endpoint, described) }))
     .sort((a, b) => (a.route < b.route ? -1 : 1));
@@ -134,29 +133,27 @@ function takes({ parameters }: Endpoint, name: string): boolean {
   return parameters.some((one) => one.name === name);
 }
 
-/** @param described the tables of the page so far, by route. This adds the endpoint's own. */
-function sectionOf(endpoint: Endpoint, described: Map<string, readonly Parameter[]>): string[] {
-  const { routes, text, methods, parameters, sent } = endpoint;
-  const { own, links } = linkDescribed(sent, described);
-  described.set(routes[0], own);
+function sectionOf(
+  { routes, text, methods, parameters, sent }: Endpoint,
+  described: DescribedOnce,
+): string[] {
+  const { own, links } = withoutShared(sent);
+  const inPath = parameters.filter((one) => !sent.includes(one) && !isObvious(one));
   return [
     routes.map((route) => `## \`${route}\``).join("\n"),
     text,
     `Methods: ${methods}`,
-    parameters
-      .filter((one) => !sent.includes(one))
-      .map(({ name, row }) => `- \`:${name}\`: ${row[2]}`)
-      .join("\n"),
-    own.length > 0 ? tableOf(own) : "",
-    links.length > 0 ? `${own.length > 0 ? "Also takes" : "Takes"} ${links.join("; and ")}.` : "",
+    inPath.map(({ name, row }) => `- \`:${name}\`: ${row[2]}`).join("\n"),
+    ...described.describe(`\`${routes[0]}\``, rowsOf(own), links),
   ].filter(Boolean);
 }
 
-/** Replaces the parameters that a shared group or another table describes with links. */
-function linkDescribed(
-  sent: readonly Parameter[],
-  described: ReadonlyMap<string, readonly Parameter[]>,
-): { own: readonly Parameter[]; links: string[] } {
+function isObvious({ name, field }: Parameter): boolean {
+  return ["Name.", `Name of the ${name}.`].includes(field.description);
+}
+
+/** Replaces the shared groups, and the token parameters' old names, with a phrase each. */
+function withoutShared(sent: readonly Parameter[]): { own: readonly Parameter[]; links: string[] } {
   let own = sent;
   const links: string[] = [];
   for (const [title, fields] of Object.entries(SHARED_GROUPS)) {
@@ -166,23 +163,23 @@ function linkDescribed(
     const name = title.toLowerCase();
     links.push(`the [${name} parameters](../http-api.md#${name}-parameters)`);
   }
-  for (;;) {
-    const [best] = Array.from(described, ([route, table]) => ({
-      route,
-      found: own.filter(({ row }) => table.some((other) => String(other.row) === String(row))),
-    })).sort((a, b) => b.found.length - a.found.length);
-    if (!best || best.found.length < MIN_LINKED_ROWS) return { own, links };
-    own = own.filter((one) => !best.found.includes(one));
-    const anchor = best.route.toLowerCase().replaceAll(/[^\w-]/g, "");
-    links.push(`${best.found.map(({ row }) => row[0]).join(", ")}, as in [\`${best.route}\`](#${anchor})`);
-  }
+  const aliases = own.filter(({ name, field }) => field.description === `Deprecated alias of token_${name}.`);
+  if (aliases.length < 2) return { own, links };
+  links.push(
+    `${aliases.map(({ row }) => row[0]).join(", ")}, as deprecated aliases of their \`token_\` forms`,
+  );
+  return { own: own.filter((one) => !aliases.includes(one)), links };
 }
 
-function tableOf(parameters: readonly Parameter[]): string {
-  return madeTable(
-    ["Parameter", "Type", "Description"],
-    parameters.map(({ row }) => row),
+/** Parameters that are ignored for the same reason share a row. */
+function rowsOf(parameters: readonly Parameter[]): string[][] {
+  const groups = Map.groupBy(parameters, ({ name, field, row }) =>
+    field.isIgnored ? String(row.slice(1)) : name,
   );
+  return Array.from(groups.values(), (group) => [
+    group.map(({ row }) => row[0]).join(", "),
+    ...(group[0]?.row.slice(1) ?? []),
+  ]);
 }
 
 function parametersOf({ fields, defaults = {} }: Pick<Paths[number], "fields" | "defaults">): Parameter[] {

@@ -1,6 +1,7 @@
 // The tables of docs/reference/configuration.md, made from the very declarations that the server reads by.
 import { ALL_STANZAS } from "#config/all-stanzas.ts";
 import type { KeyRule, StanzaShape } from "#lib/config-reader/key-table.ts";
+import { DescribedOnce } from "../../docs/described-once.ts";
 
 export const BEGIN = "<!-- Made from the key tables in src/config; `npm run generate` renews it. -->";
 export const END = "<!-- end of the made part -->";
@@ -9,7 +10,7 @@ export function renderTables(): string {
   return [
     BEGIN,
     "",
-    ...ALL_STANZAS.flatMap(section),
+    stanzaSections(ALL_STANZAS, "###", ["Parameter", "Description", "Default", "Variable", "SIGHUP"]),
     "## Ignored parameters",
     "",
     "Coffer accepts these parameters so that Vault and OpenBao configurations start, and logs a note for each.",
@@ -26,15 +27,20 @@ export function renderTables(): string {
   ].join("\n");
 }
 
-function section({ title, description: says, keys }: StanzaShape): string[] {
-  const used = Object.entries(keys).filter(([, rule]) => rule.use === "used" && !rule.isReadElsewhere);
-  return [
-    `### ${title === "" ? "Top level" : `\`${title}\``}`,
-    "",
-    says,
-    "",
-    ...table(["Parameter", "Description", "Default", "Variable", "SIGHUP"], used.map(usedRow)),
-  ];
+/** @param head the first columns of `usedRow` */
+export function stanzaSections(
+  stanzas: readonly StanzaShape[],
+  level: string,
+  head: readonly string[],
+): string {
+  const described = new DescribedOnce(head, 3);
+  const blocks = stanzas.flatMap(({ title, description, keys }) => {
+    const heading = title === "" ? "Top level" : `\`${title}\``;
+    const used = Object.entries(keys).filter(([, rule]) => rule.use === "used" && !rule.isReadElsewhere);
+    const rows = used.map((key) => usedRow(key).slice(0, head.length));
+    return [`${level} ${heading}`, description, ...described.describe(heading, rows)];
+  });
+  return `${blocks.join("\n\n")}\n`;
 }
 
 /** One row for all keys that one reason holds for, in one block or in several alike. */
@@ -53,7 +59,7 @@ function others(use: KeyRule["use"]): string[][] {
   });
 }
 
-export function usedRow([key, rule]: [string, KeyRule]): string[] {
+function usedRow([key, rule]: [string, KeyRule]): string[] {
   return [
     `\`${key}\`${rule.secret === true ? " (secret)" : ""}`,
     rule.description,

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { AGENT_STANZAS } from "#apps/agent/settings/agent-settings.ts";
 import { loadSettings } from "#apps/agent/settings/load-settings.ts";
 import { Template } from "#lib/templates/template.ts";
-import { table, usedRow } from "../../config/documentation.ts";
+import { stanzaSections } from "../../config/documentation.ts";
 
 const DOCS = join(import.meta.dirname, "../../../../docs");
 const REFERENCE = join(DOCS, "reference/agent-configuration.md");
@@ -41,20 +41,10 @@ test("every example is a configuration without a problem, with templates that ca
 });
 
 test("the tables name exactly the known keys", () => {
-  const sections = AGENT_STANZAS.flatMap(({ title, description, keys }) => {
-    const rows = Object.entries(keys).filter(([, rule]) => rule.use === "used");
-    const cells = rows.map((row) => usedRow(row).slice(0, -1));
-    return [
-      `## ${title === "" ? "Top level" : `\`${title}\``}`,
-      "",
-      description,
-      "",
-      ...table(["Key", "Description", "Default", "Variable, flag"], cells),
-    ];
-  });
+  const sections = stanzaSections(AGENT_STANZAS, "##", ["Key", "Description", "Default", "Variable, flag"]);
   const reference = readFileSync(REFERENCE, "utf8");
   assert.ok(MADE.test(reference), "the generated part has both markers");
-  const renewed = reference.replace(MADE, (_, begin, end) => `${begin}\n${sections.join("\n")}\n${end}`);
+  const renewed = reference.replace(MADE, (_, begin, end) => `${begin}\n${sections}\n${end}`);
   if (process.env.UPDATE_DOCS === "1") writeFileSync(REFERENCE, renewed);
   else assert.equal(reference, renewed, "run npm run generate");
 });
