@@ -260,7 +260,7 @@ const TIMERS = {
   "expire.revoke-force": "Revoking leases by prefix with force",
   "expire.revoke": "Revoking expired tokens and leases, per batch",
   "raft.commitTime": "Duration of commits on the leader",
-  "raft.leader.lastContact": "Time since the leader's last contact with a majority",
+  "raft.leader.lastContact": "Time since the leader's last contact with a majority. Up to 200 ms is normal",
   "raft.fsm.apply": "Applying committed entries to the stored state, per batch",
   "raft.replication.appendEntries.rpc": "Sending entries to a member, until its response",
   "raft.boltdb.storeLogs": "Writing a group of log entries to disk",
