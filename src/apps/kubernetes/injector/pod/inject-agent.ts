@@ -74,10 +74,19 @@ function unknownContainers({ containers }: Pod, own: Annotations): string[] {
     );
 }
 
+/** Kubernetes rejects a pod whose containers ask for more than the pod's own `resources`. */
+const SHARED_RESOURCES = {
+  "agent-requests-cpu": "",
+  "agent-requests-mem": "",
+  "agent-limits-cpu": "",
+  "agent-limits-mem": "",
+};
+
 function defaultsFor(pod: Pod, own: Annotations, { annotations }: InjectionDefaults) {
   const namesUser = ["user", "group", "same-user"].some((kind) => own.has(`agent-run-as-${kind}`));
   return {
     ...annotations,
+    ...(pod.hasResources && SHARED_RESOURCES),
     "agent-inject-containers": pod.containers.map(({ name }) => name).join(","),
     // The run-as user takes effect only as part of a security context.
     ...(namesUser && { "agent-set-security-context": "true" }),

@@ -38,6 +38,8 @@ export interface Pod {
   readonly containers: readonly Container[];
   readonly initContainers: readonly Container[];
   readonly securityContext: SecurityContext;
+  /** Whether the pod has requests or limits of its own, which its containers share. */
+  readonly hasResources: boolean;
   readonly sharesProcesses: boolean | undefined;
   /** Empty until the scheduler has seen the pod. */
   readonly phase: string;
@@ -54,12 +56,14 @@ export function podOf(value: unknown): Pod {
   const metadata = membersOf(pod.metadata, "metadata");
   const spec = membersOf(pod.spec, "spec");
   const status = membersOf(pod.status ?? {}, "status");
+  const { requests, limits } = membersOf(spec.resources ?? {}, "spec.resources");
   return {
     annotations: new Map(textsOf(metadata.annotations ?? {}, "metadata.annotations")),
     volumes: namedOf(spec.volumes, "spec.volumes") as unknown as Volume[],
     containers: containersOf(spec.containers, "spec.containers"),
     initContainers: containersOf(spec.initContainers, "spec.initContainers"),
     securityContext: membersOf(spec.securityContext ?? {}, "spec.securityContext"),
+    hasResources: [requests, limits].some((amounts) => Object.keys(amounts ?? {}).length > 0),
     sharesProcesses: typeof spec.shareProcessNamespace === "boolean" ? spec.shareProcessNamespace : undefined,
     phase: typeof status.phase === "string" ? status.phase : "",
   };
