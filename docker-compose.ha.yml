@@ -41,6 +41,7 @@ x-node: &node
     start_period: 30s
 
 services:
+  # Each run also renews the certificate.
   secrets:
     image: ${COFFER_IMAGE:-coffer:latest}
     entrypoint: [/opt/coffer/scripts/node, --no-warnings, /opt/coffer/deploy/docker/make-secrets.ts]
@@ -53,10 +54,13 @@ services:
   peer:
     <<: *node
     hostname: peer
+    tmpfs: &scratch [/tmp, "/home/vault:uid=100,mode=0700"]
     volumes:
       - "tls:/vault/tls:ro"
       - "peer-keys:/vault/keys:ro"
       - "peer:/vault/data"
+      - "peer-logs:/vault/logs"
+      - "peer-files:/vault/file"
       - "./deploy/config/peer.hcl:/vault/config/node.hcl:ro"
     depends_on:
       secrets:
@@ -79,7 +83,7 @@ services:
   node1:
     <<: *node
     hostname: node1
-    tmpfs: &scratch [/tmp, "/home/vault:uid=100,mode=0700"]
+    tmpfs: *scratch
     volumes:
       - "tls:/vault/tls:ro"
       - "node1:/vault/data"
@@ -130,12 +134,14 @@ services:
       - "prometheus:/prometheus"
       - "./deploy/prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro"
       - "./docs/monitoring/alerts.yml:/etc/prometheus/alerts.yml:ro"
-    depends_on: [node1, node2, node3]
+    depends_on: [peer, node1, node2, node3]
 
 volumes:
   tls:
   peer-keys:
   peer:
+  peer-logs:
+  peer-files:
   node1:
   node1-logs:
   node1-files:

@@ -1,11 +1,5 @@
 # Added to each node by docker-compose.init.yml. These requests run once, when the cluster first starts.
 initialize "compose" {
-  request "audit" {
-    operation = "update"
-    path      = "sys/audit/file"
-    data      = { type = "file", options = { file_path = "/vault/logs/audit.log" } }
-  }
-
   request "admin-policy" {
     operation = "update"
     path      = "sys/policies/acl/admin"

@@ -6,6 +6,14 @@ ui           = true
 
 snapshot_folder = "/vault/file/snapshots"
 
+audit "file" "file" {
+  options {
+    file_path        = "/vault/logs/audit.log"
+    rotate_bytes     = "100MiB"
+    rotate_max_files = "10"
+  }
+}
+
 storage "raft" {
   path    = "/vault/data"
   node_id = "node1"

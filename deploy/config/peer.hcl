@@ -3,6 +3,16 @@ cluster_name = "peer"
 api_addr     = "https://peer:8200"
 cluster_addr = "https://peer:8201"
 
+snapshot_folder = "/vault/file/snapshots"
+
+audit "file" "file" {
+  options {
+    file_path        = "/vault/logs/audit.log"
+    rotate_bytes     = "100MiB"
+    rotate_max_files = "10"
+  }
+}
+
 storage "raft" {
   path    = "/vault/data"
   node_id = "peer"
@@ -12,6 +22,19 @@ listener "tcp" {
   address       = "0.0.0.0:8200"
   tls_cert_file = "/vault/tls/tls.pem"
   tls_key_file  = "/vault/tls/tls.key"
+}
+
+# Serves only metrics, without authentication, for Prometheus on the cluster's network.
+listener "tcp" {
+  address       = "0.0.0.0:8210"
+  tls_cert_file = "/vault/tls/tls.pem"
+  tls_key_file  = "/vault/tls/tls.key"
+
+  telemetry {
+    unauthenticated_metrics_access = true
+    metrics_only                   = true
+    metrics_path                   = "/metrics"
+  }
 }
 
 # The nodes' password is random. With a lockout, anyone could keep them sealed.

@@ -1,11 +1,11 @@
 // Generates the secrets of docker-compose.ha.yml: `make-secrets.ts <tls folder> <keys folder> <name>...`. The first
 // directory gets a certificate for the names, its key, the nodes' password for the peer and the administrator's
-// password. The second gets the peer's seal key. Existing files are kept.
-import { existsSync, renameSync, writeFileSync } from "node:fs";
+// password. The second gets the peer's seal key and the CA. Each run renews the certificate, and keeps the rest.
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { type AuthorityFiles, createCa, issueCertificate, renewCa } from "#lib/crypto/own-authority.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
-import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 
 const [tls, keys, ...names] = process.argv.slice(2);
 if (tls === undefined || keys === undefined || names.length === 0)
@@ -14,11 +14,23 @@ if (tls === undefined || keys === undefined || names.length === 0)
 putOnce(join(keys, "unseal.key"), () => randomBytes(32));
 putOnce(join(tls, "peer-password"), () => randomBase62(32));
 putOnce(join(tls, "admin-password"), () => randomBase62(32));
-if (!existsSync(join(tls, "tls.pem"))) {
-  const made = await makeSelfSignedCertificate({ names, addresses: ["127.0.0.1"], commonName: "coffer" });
-  put(join(tls, "tls.key"), made.keyPem, 0o600);
-  // Last: where it is, all is.
-  put(join(tls, "tls.pem"), made.certificatePem, 0o644);
+// Without a CA, the certificate is self-signed. It becomes the CA, so that clients' copies of it stay valid.
+const present = readPair(join(keys, "ca")) ?? readPair(join(tls, "tls"));
+const ca = await (present ? renewCa(present) : createCa("Coffer CA"));
+putPair(join(keys, "ca"), ca);
+const leaf = await issueCertificate(ca, { names, addresses: ["127.0.0.1"] });
+// Clients trust this file. With the CA in it, their copies also verify the next certificate.
+putPair(join(tls, "tls"), { ...leaf, certificatePem: leaf.certificatePem + ca.certificatePem });
+
+function readPair(stem: string): AuthorityFiles | undefined {
+  if (!existsSync(`${stem}.pem`)) return undefined;
+  return { certificatePem: readFileSync(`${stem}.pem`, "utf8"), keyPem: readFileSync(`${stem}.key`, "utf8") };
+}
+
+/** The certificate comes last, so that it never exists without a key. */
+function putPair(stem: string, { certificatePem, keyPem }: AuthorityFiles): void {
+  put(`${stem}.key`, keyPem, 0o600);
+  put(`${stem}.pem`, certificatePem, 0o644);
 }
 
 function putOnce(path: string, make: () => string | Uint8Array): void {

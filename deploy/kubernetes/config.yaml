@@ -11,6 +11,12 @@ data:
   coffer.hcl: |
     cluster_name = "vault"
 
+    snapshot_folder = "/vault/snapshots"
+
+    audit "file" "stdout" {
+      options { file_path = "stdout" }
+    }
+
     storage "raft" {
       path = "/vault/data"
 

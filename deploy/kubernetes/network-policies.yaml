@@ -30,7 +30,7 @@ spec:
       ports:
         - { port: https-metrics }
 ---
-# The peers serve only the nodes that they unseal.
+# The peers serve only the nodes that they unseal, and Prometheus.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -58,3 +58,8 @@ spec:
               component: server
       ports:
         - { port: https }
+    - from:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: monitoring }
+      ports:
+        - { port: https-metrics }

@@ -14,6 +14,12 @@ data:
   coffer.hcl: |
     cluster_name = "vault-peer"
 
+    snapshot_folder = "/vault/snapshots"
+
+    audit "file" "stdout" {
+      options { file_path = "stdout" }
+    }
+
     storage "raft" {
       path = "/vault/data"
 
@@ -38,6 +44,19 @@ data:
       address       = "[::]:8200"
       tls_cert_file = "/vault/tls/tls.crt"
       tls_key_file  = "/vault/tls/tls.key"
+    }
+
+    # Serves only metrics, without authentication. network-policies.yaml restricts it to Prometheus.
+    listener "tcp" {
+      address       = "[::]:8210"
+      tls_cert_file = "/vault/tls/tls.crt"
+      tls_key_file  = "/vault/tls/tls.key"
+
+      telemetry {
+        unauthenticated_metrics_access = true
+        metrics_only                   = true
+        metrics_path                   = "/metrics"
+      }
     }
 
     # The servers' password is random. With a lockout, anyone could keep them sealed.
@@ -104,6 +123,11 @@ spec:
   template:
     metadata:
       labels: *labels
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/scheme: https
+        prometheus.io/port: "8210"
+        prometheus.io/path: /metrics
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
@@ -117,12 +141,10 @@ spec:
           type: RuntimeDefault
       affinity:
         podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: *labels
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: *labels
       containers:
         - name: vault
           image: coffer:0.7.0
@@ -151,6 +173,7 @@ spec:
             - { name: https, containerPort: 8200 }
             - { name: https-internal, containerPort: 8201 }
             - { name: https-peers, containerPort: 8202 }
+            - { name: https-metrics, containerPort: 8210 }
           startupProbe:
             httpGet: { scheme: HTTPS, port: https, path: &alive "/v1/sys/health?standbyok=true&haunhealthycode=204&sealedcode=204&uninitcode=204&removedcode=204&drsecondarycode=204" }
             periodSeconds: 2
@@ -171,6 +194,7 @@ spec:
             limits: { memory: 1Gi }
           volumeMounts:
             - { name: data, mountPath: /vault/data }
+            - { name: snapshots, mountPath: /vault/snapshots }
             - { name: config, mountPath: /vault/config, readOnly: true }
             - { name: tls, mountPath: /vault/tls, readOnly: true }
             - { name: keys, mountPath: /vault/keys, readOnly: true }
@@ -195,6 +219,17 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         name: data
+        labels:
+          app.kubernetes.io/name: vault
+          app.kubernetes.io/instance: vault-peer
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 1Gi }
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: snapshots
         labels:
           app.kubernetes.io/name: vault
           app.kubernetes.io/instance: vault-peer

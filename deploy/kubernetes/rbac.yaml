@@ -59,3 +59,32 @@ subjects:
   - kind: ServiceAccount
     name: vault
     namespace: vault
+---
+# Lets the tokens of deleted service accounts stop renewing.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: vault-serviceaccounts
+  labels:
+    app.kubernetes.io/name: vault
+    app.kubernetes.io/instance: vault
+rules:
+  - apiGroups: [""]
+    resources: [serviceaccounts]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: vault-serviceaccounts
+  labels:
+    app.kubernetes.io/name: vault
+    app.kubernetes.io/instance: vault
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: vault-serviceaccounts
+subjects:
+  - kind: ServiceAccount
+    name: vault
+    namespace: vault

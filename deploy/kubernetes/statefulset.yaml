@@ -125,6 +125,7 @@ spec:
             limits: { memory: 1Gi }
           volumeMounts:
             - { name: data, mountPath: /vault/data }
+            - { name: snapshots, mountPath: /vault/snapshots }
             - { name: config, mountPath: /vault/config, readOnly: true }
             - { name: tls, mountPath: /vault/tls, readOnly: true }
             - { name: seal, mountPath: /vault/seal, readOnly: true }
@@ -146,6 +147,17 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         name: data
+        labels:
+          app.kubernetes.io/name: vault
+          app.kubernetes.io/instance: vault
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: snapshots
         labels:
           app.kubernetes.io/name: vault
           app.kubernetes.io/instance: vault

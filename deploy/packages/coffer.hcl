@@ -8,6 +8,14 @@ storage "raft" {
   # retry_join { leader_api_addr = "https://node1.example.com:8200" }
 }
 
+# The leader saves daily snapshots here. Copy them off the host: /usr/share/doc/coffer/manual/operate/backup.md
+snapshot_folder = "/var/lib/coffer-snapshots"
+
+# /etc/logrotate.d/coffer rotates this file.
+audit "file" "file" {
+  options { file_path = "/var/log/coffer/audit.log" }
+}
+
 # Reachable only from this machine.
 listener "tcp" {
   address     = "127.0.0.1:8200"

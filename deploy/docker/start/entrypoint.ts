@@ -13,7 +13,7 @@ import {
 const OWNER_ONLY = { mode: 0o600 };
 
 const environment = withAddresses(process.env);
-// The Helm chart asks with a variable, because an earlier image would reject the command.
+// An earlier Helm chart asks for the check with this variable alone.
 let words = withProgram(
   environment.COFFER_CONFIG_CHECK ? ["kubernetes", "check-config"] : process.argv.slice(2),
 );

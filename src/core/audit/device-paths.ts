@@ -90,6 +90,8 @@ function enable(
   const path = devicePath(fields.path ?? "");
   const paths = enabledPaths(transaction);
   requireAllowed(options, dependencies);
+  // Setup scripts enable the device that a shipped configuration declares.
+  if (broker.declared.some((declared) => provides(declared, { path, type, options }))) return undefined;
   requireFreePath(path, paths, broker.declared);
   // Reuses the salt of an imported device at this path, so that old and new hashes are comparable.
   const salt =
@@ -120,6 +122,19 @@ function requireAllowed(options: DeviceRequest["options"], dependencies: AuditPa
   if (dependencies.allowsPrefix === false && (options.prefix ?? "") !== "") {
     throwInvalid('option "prefix" needs allow_audit_log_prefixing = true in the configuration');
   }
+}
+
+/** Whether the declared device already does all that the request asks for. */
+function provides(
+  declared: DeviceRequest,
+  wanted: Pick<DeviceRequest, "path" | "type" | "options">,
+): boolean {
+  return (
+    declared.path === wanted.path &&
+    declared.type === wanted.type &&
+    Object.keys(wanted.options).length > 0 &&
+    Object.entries(wanted.options).every(([name, value]) => declared.options[name] === value)
+  );
 }
 
 function requireFreePath(path: string, paths: readonly string[], declared: readonly DeviceRequest[]): void {

@@ -131,9 +131,8 @@ test("no container has a volume without a name, which `down` would leave behind"
   }
 });
 
-test("the nodes can write an audit log to /vault/logs", { skip }, async () => {
-  const device = { type: "file", options: { file_path: "/vault/logs/audit.log" } };
-  (await root.put("/v1/sys/audit/file", device)).expect(204);
+test("the nodes audit without further setup", { skip }, async () => {
+  assert.match(await execIn(node("node1"), ["cat", "/vault/logs/audit.log"], {}), /"type":"request"/);
 });
 
 test("the leader saves a snapshot without further setup", { skip }, async () => {
@@ -149,6 +148,13 @@ test("Prometheus sees every node, and which one leads", { skip }, async () => {
     return NODES.every((node) => up[`${node}:8210`] === "1") || undefined;
   });
   await eventually("one node is active", activeNode);
+});
+
+test("the peer is scraped, audits, saves snapshots and has no condition", { skip }, async () => {
+  await eventually("the peer's snapshot", async () => {
+    return (await query('vault_autosnapshots_last_success_time{job="coffer-peer"} > 0'))["peer:8210"];
+  });
+  assert.deepEqual(await query('coffer_conditions{job="coffer-peer"}'), {});
 });
 
 test("all three and then the peer are killed: they unseal themselves once the peer is back", {
@@ -228,6 +234,8 @@ async function query(text: string): Promise<Record<string, string>> {
 
 /** As Prometheus sees it, if it sees exactly one. */
 async function activeNode(): Promise<string | undefined> {
-  const active = Object.entries(await query("vault_core_active")).filter(([, value]) => value === "1");
+  const active = Object.entries(await query('vault_core_active{job="coffer"}')).filter(
+    ([, value]) => value === "1",
+  );
   return active.length === 1 ? active[0]?.[0].split(":")[0] : undefined;
 }

@@ -1,10 +1,16 @@
 // docker-compose.ha.yml and the files that it mounts, looked at without an engine.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { connect, createServer } from "node:tls";
 import { parse } from "yaml";
+import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { foreignTool } from "../../compatibility/foreign-tool.ts";
 import { decide, lines } from "../../unit/config/decide.ts";
 
@@ -48,14 +54,14 @@ test("each node's configuration is valid, and lists all three nodes", () => {
   }
 });
 
-test("docker-compose.init.yml gives every node the same requests, with the audit device first", () => {
+test("docker-compose.init.yml gives every node the same requests", () => {
   const { services } = parse(readFileSync(join(ROOT, "docker-compose.init.yml"), "utf8"));
   for (const node of NODES) {
     const files = [`deploy/config/${node}.hcl`, services[node].volumes[0].split(":")[0]];
     const sources = files.map((name) => ({ name, text: readFileSync(join(ROOT, name), "utf8") }));
     const { config, errors, warnings } = decide("", { sources });
     assert.deepEqual(lines([...errors, ...warnings]), []);
-    assert.equal(config?.selfInit?.requests[0]?.name, "compose.audit");
+    assert.equal(config?.selfInit?.requests[0]?.name, "compose.admin-policy");
   }
 });
 
@@ -70,6 +76,39 @@ test("the peer that unseals them has a configuration without a problem, and a ke
   assert.match(volumes("peer"), /peer-keys:/);
   for (const node of NODES) assert.doesNotMatch(volumes(node), /peer-keys:/);
 });
+
+test("the nodes, the peer and the packages audit and save snapshots", () => {
+  for (const file of [...[...NODES, "peer"].map((name) => `config/${name}.hcl`), "packages/coffer.hcl"]) {
+    const { config } = decide(readFileSync(join(ROOT, "deploy", file), "utf8"));
+    assert.equal(config?.auditDevices.length, 1, file);
+    assert.ok(config.node.snapshotFolder, file);
+  }
+});
+
+for (const start of ["no certificate", "a self-signed certificate"])
+  test(`starting from ${start}, a client's copy verifies the renewed one`, async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-compose-"));
+    const read = (name: string): string => readFileSync(join(folder.path, name), "utf8");
+    const script = join(ROOT, "deploy/docker/make-secrets.ts");
+    const renew = () => execFileSync(process.execPath, [script, folder.path, folder.path, "localhost"]);
+    if (start === "no certificate") renew();
+    else {
+      const made = await makeSelfSignedCertificate({
+        names: ["localhost"],
+        addresses: [],
+        commonName: "coffer",
+      });
+      writeFileSync(join(folder.path, "tls.pem"), made.certificatePem);
+      writeFileSync(join(folder.path, "tls.key"), made.keyPem);
+    }
+    const ca = read("tls.pem");
+    renew();
+    assert.notEqual(new X509Certificate(read("tls.pem")).serialNumber, new X509Certificate(ca).serialNumber);
+    await using server = createServer({ cert: read("tls.pem"), key: read("tls.key") }, (peer) => peer.end());
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { port } = server.address() as AddressInfo;
+    await once(connect({ host: "127.0.0.1", port, servername: "localhost", ca }).resume(), "end");
+  });
 
 test("the certificate is made for every name by which a node or the load balancer is called", () => {
   const names: string[] = compose.services.secrets.command;
@@ -89,9 +128,11 @@ test("promtool takes Prometheus' configuration, which scrapes every node", { ski
   const file = join(ROOT, "deploy/prometheus/prometheus.yml");
   const { status, stdout, stderr } = spawnSync("promtool", ["check", "config", "--syntax-only", file]);
   assert.equal(status, 0, `${stdout}${stderr}`);
-  const [job] = parse(readFileSync(file, "utf8")).scrape_configs;
+  const { scrape_configs } = parse(readFileSync(file, "utf8"));
   assert.deepEqual(
-    job.static_configs[0].targets,
-    NODES.map((node) => `${node}:8210`),
+    scrape_configs.flatMap(
+      (job: { static_configs: { targets: string[] }[] }) => job.static_configs[0]?.targets,
+    ),
+    [...NODES, "peer"].map((node) => `${node}:8210`),
   );
 });

@@ -73,7 +73,7 @@ ls -d /var/lib/coffer 2>/dev/null || echo 'no data'`);
   assert.ok(Number(printed.shift()) > 3, "settings and data");
   assert.deepEqual(printed, [
     "no program",
-    "coffer: its secrets and audit logs stay in /var/lib/coffer and /var/log/coffer",
+    "coffer: its secrets and audit logs stay in /var/lib/coffer, /var/lib/coffer-snapshots and /var/log/coffer",
     "no settings",
     "/var/lib/coffer",
     "no data",

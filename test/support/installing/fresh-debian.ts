@@ -12,7 +12,7 @@ const MERGED = "/usr/share/mmdebstrap/hooks/merged-usr";
 const WORDS = `
 export VAULT_ADDR=http://127.0.0.1:8200 DEBIAN_FRONTEND=noninteractive HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin
 start() {
-  install -d -o coffer -g coffer -m 0700 /var/lib/coffer
+  install -d -o coffer -g coffer -m 0700 /var/lib/coffer /var/lib/coffer-snapshots /var/log/coffer
   command=$(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/coffer.service)
   setpriv --reuid=coffer --regid=coffer --init-groups env HOME=/var/lib/coffer $command >/tmp/log 2>&1 &
   server=$!

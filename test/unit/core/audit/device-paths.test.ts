@@ -170,6 +170,14 @@ test("a place that another node's rules forbid takes nothing there", async () =>
   assert.match(JSON.stringify(core.logger.lines), /must not be in a directory that the server reads/);
 });
 
+test("enabling a device that the configuration already provides succeeds, and stores nothing", async () => {
+  using scratch = new ScratchDirectory();
+  const file_path = scratch.file("a.log");
+  const { core } = await auditedCore({ declared: [declaredFile("file/", file_path, { prefix: "p " })] });
+  assert.equal((await core.post("sys/audit/file", { type: "file", options: { file_path } })).status, 204);
+  assert.deepEqual((await core.get("sys/audit")).data["file/"].options, { file_path, prefix: "p " });
+});
+
 test("a configured device cannot be disabled or enabled again; where both have a path the configuration's counts", async () => {
   using scratch = new ScratchDirectory();
   const declared = [declaredFile("file/", scratch.file("a.log"), { prefix: "p " })];

@@ -63,16 +63,34 @@ listener "tcp" {
   }
 }
 `;
-  return (
-    `api_addr     = "${urlOf(own)}"\ncluster_addr = ` +
-    `"https://${formatHostPort({ host: own, port: 8201 })}"\nui           = true\n\n# The leader saves ` +
-    "daily snapshots here. Copy them off the host, or upload them to a bucket: see " +
-    'docs/operate/backup.md.\nsnapshot_folder = "/var/lib/coffer-snapshots"\n\nstorage "raft" {\n  path  ' +
-    `  = "/var/lib/coffer"\n  node_id = "${nodeNames(machines)[at]}"\n${joins.join("\n")}\n}\n\nlistener ` +
-    `"tcp" {\n  address       = "${anyAddress}:8200"\n  tls_cert_file = "/etc/coffer/tls/node.crt"\n  ` +
-    "tls_key_file  = " +
-    `"/etc/coffer/tls/node.key"\n}\n${hasMetrics ? metrics : ""}${seal}${typeof unsealing === "object" ? `\n${unsealing.blocks.trim()}\n` : ""}`
-  );
+  return `api_addr     = "${urlOf(own)}"
+cluster_addr = "https://${formatHostPort({ host: own, port: 8201 })}"
+ui           = true
+
+# The leader saves daily snapshots here. Copy them off the host, or upload them to a bucket: see docs/operate/backup.md.
+snapshot_folder = "/var/lib/coffer-snapshots"
+
+# Keeps about 5 GiB, because requests fail when the disk is full. Archive the rotated files that you need for longer.
+audit "file" "file" {
+  options {
+    file_path        = "/var/log/coffer/audit.log"
+    rotate_bytes     = "100MiB"
+    rotate_max_files = "50"
+  }
+}
+
+storage "raft" {
+  path    = "/var/lib/coffer"
+  node_id = "${nodeNames(machines)[at]}"
+${joins.join("\n")}
+}
+
+listener "tcp" {
+  address       = "${anyAddress}:8200"
+  tls_cert_file = "/etc/coffer/tls/node.crt"
+  tls_key_file  = "/etc/coffer/tls/node.key"
+}
+${hasMetrics ? metrics : ""}${seal}${typeof unsealing === "object" ? `\n${unsealing.blocks.trim()}\n` : ""}`;
 }
 
 /** Picks the most recently copied package for this machine. Only the npm package needs a network. */
@@ -109,7 +127,7 @@ export function installScript(machine: string, hasSealKey: boolean): string {
   return `#!/bin/sh\n# Installs this node. Run it as root on ${machine}; run it again to install changed files.\nset -eu\ncd "$(dirname "$0")"\nchange=reload-or-restart\n${PROGRAM}id coffer > /dev/null 2>&1 || useradd --system --home-dir /var/lib/coffer --shell /usr/sbin/nologin coffer\ninstall -D -m 0640 -g coffer coffer.hcl /etc/coffer/coffer.hcl\ninstall -D -m 0644 -t /etc/coffer/tls ca.crt node.crt\ninstall -m 0400 -o coffer node.key /etc/coffer/tls/node.key\n${hasSealKey ? `install -m 0400 -o coffer seal.key ${SEAL_KEY_FILE}\n` : ""}install -D -m 0644 coffer.service /etc/systemd/system/coffer.service\nsystemctl daemon-reload\nsystemctl enable coffer\nsystemctl "$change" coffer\necho "Coffer is running at ${urlOf(machine)}"\n`;
 }
 
-/** Adds a snapshot directory to the service. */
+/** Omits the unit's instructions for installing it by hand. */
 export function serviceUnit(unit: string): string {
-  return unit.replace(/^(#.*\n)+/, "").replace(/^StateDirectory=coffer$/m, "$& coffer-snapshots");
+  return unit.replace(/^(#.*\n)+/, "");
 }
