@@ -3,15 +3,16 @@ groups:
   - name: coffer
     rules:
       - alert: CofferNodeDown
-        # Vault's dashboards need the job name "vault", which counts only if Coffer has reported under it.
+        # Vault's dashboards need the job name "vault", and each further cluster needs its own, such as "coffer-peer".
+        # Those count only if Coffer has reported under them.
         expr: >-
           up{job="coffer"} == 0
-          or (up{job="vault"} == 0 and on (job, namespace) max_over_time(coffer_raft_voters[1d]))
+          or (up{job=~"vault|coffer-.+"} == 0 and on (job, namespace) max_over_time(coffer_raft_voters[1d]))
         for: 2m
         labels: { severity: warning }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} is unreachable"
+          summary: "{{ or $labels.pod $labels.instance }} is unreachable"
       - alert: CofferMemberMissing
         expr: max by (job, namespace, node_id) (coffer_member_connected) == 0
         for: 2m
@@ -32,7 +33,7 @@ groups:
         labels: { severity: warning }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} is sealed: unseal it, or check its KMS or HSM"
+          summary: "{{ or $labels.pod $labels.instance }} is sealed: unseal it, or check its KMS or HSM"
       - alert: CofferNoLeader
         expr: max by (job, namespace) (vault_core_active) == 0
         for: 1m
@@ -47,6 +48,13 @@ groups:
         annotations:
           runbook: docs/operate/troubleshooting.md#conditions
           summary: "The cluster has the failing condition {{ $labels.condition }}: run coffer operator health"
+      - alert: CofferCertificateExpiring
+        expr: coffer_conditions{condition="certificate-expiring"} > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          runbook: docs/operate/troubleshooting.md#conditions
+          summary: "A certificate of {{ or $labels.pod $labels.instance }} expires soon: run coffer operator health"
       - alert: CofferClockWrong
         expr: >-
           abs(coffer_clock_skew_seconds) > 5 or coffer_clock_undecided == 1
@@ -55,7 +63,7 @@ groups:
         labels: { severity: warning }
         annotations:
           runbook: docs/operate/troubleshooting.md#wrong-clocks
-          summary: "The clock of {{ $labels.instance }} differs from the cluster's, or has stepped: check NTP"
+          summary: "The clock of {{ or $labels.pod $labels.instance }} differs from the cluster's, or has stepped: check NTP"
       - alert: CofferFrequentElections
         expr: max by (job, namespace) (changes(vault_raft_storage_stats_term[30m])) > 5
         labels: { severity: warning }
@@ -63,7 +71,10 @@ groups:
           runbook: docs/operate/troubleshooting.md#alerts
           summary: "The leader changed more than five times in 30 minutes"
       - alert: CofferNoSpareMember
-        expr: vault_autopilot_failure_tolerance == 0
+        # A single node never has a spare. Autopilot counts a sealed node as failed, although it still votes.
+        expr: >-
+          vault_autopilot_failure_tolerance == 0
+          and on (job, namespace, instance) (coffer_member_connected == 0 or coffer_raft_voters == 2)
         for: 10m
         labels: { severity: critical }
         annotations:
@@ -82,13 +93,13 @@ groups:
         labels: { severity: critical }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} cannot use its seal: a restart would leave it sealed"
+          summary: "{{ or $labels.pod $labels.instance }} cannot use its seal: a restart would leave it sealed"
       - alert: CofferConfigFallback
         expr: coffer_config_fallback == 1
         labels: { severity: warning }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} runs with its saved configuration because a changed one failed"
+          summary: "{{ or $labels.pod $labels.instance }} runs with its saved configuration because a changed one failed"
       - alert: CofferSealKeyReplaced
         expr: max by (job, namespace) (coffer_seal_key_replaced) == 1
         labels: { severity: warning }
@@ -96,18 +107,21 @@ groups:
           runbook: docs/operate/troubleshooting.md#alerts
           summary: "The seal's key was replaced, so older snapshots may need the earlier key: run coffer operator verify"
       - alert: CofferAuditFails
-        expr: increase(vault_audit_log_request_failure[5m]) + increase(vault_audit_log_response_failure[5m]) > 0
+        # In OpenMetrics, the names of Vault's counters end in _total.
+        expr: >-
+          increase(vault_audit_log_request_failure[5m]) > 0 or increase(vault_audit_log_request_failure_total[5m]) > 0
+          or increase(vault_audit_log_response_failure[5m]) > 0 or increase(vault_audit_log_response_failure_total[5m]) > 0
         labels: { severity: critical }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} is rejecting requests because no audit device can write"
+          summary: "{{ or $labels.pod $labels.instance }} is rejecting requests because no audit device can write"
       - alert: CofferAuditVolumeFilling
         expr: coffer_audit_volume_free_bytes < 0.15 * coffer_audit_volume_size_bytes
         for: 5m
         labels: { severity: warning }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "The volume of audit device {{ $labels.device }} on {{ $labels.instance }} has less than 15% free"
+          summary: "The volume of audit device {{ $labels.device }} on {{ or $labels.pod $labels.instance }} has less than 15% free"
       - alert: CofferNoAudit
         expr: coffer_audit_devices == 0
         for: 1h
@@ -121,14 +135,14 @@ groups:
         labels: { severity: warning }
         annotations:
           runbook: docs/operate/troubleshooting.md#disk-full
-          summary: "The data disk of {{ $labels.instance }} will be full within 8 hours at the current rate"
+          summary: "The data disk of {{ or $labels.pod $labels.instance }} will be full within 8 hours at the current rate"
       - alert: CofferDiskFull
         expr: coffer_storage_full > 0 or coffer_storage_free_bytes < 2e9
         for: 1m
         labels: { severity: critical }
         annotations:
           runbook: docs/operate/troubleshooting.md#disk-full
-          summary: "The data disk of {{ $labels.instance }} is full or nearly full"
+          summary: "The data disk of {{ or $labels.pod $labels.instance }} is full or nearly full"
       - alert: CofferPreviousPassword
         expr: coffer_previous_passwords_in_use > 0
         for: 15m
@@ -157,7 +171,7 @@ groups:
         labels: { severity: critical }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} found damage in its state: check its log and its disk"
+          summary: "{{ or $labels.pod $labels.instance }} found damage in its state: check its log and its disk"
       - alert: CofferNotWell
         expr: coffer_verification_findings{severity="fail"} > 0
         for: 15m
@@ -174,22 +188,24 @@ groups:
           summary: "A secret in {{ $labels.mount_point }} has expired or expires within 7 days: rotate it and update its expires_at"
       - alert: CofferErrors
         expr: >-
-          sum by (namespace, instance) (rate(vault_core_response_status_code{type="5xx"}[5m]))
-          > 0.05 * sum by (namespace, instance) (rate(vault_core_response_status_code[5m]))
+          sum by (job, namespace, instance, pod) (
+            rate(vault_core_response_status_code{type="5xx"}[5m]) or rate(vault_core_response_status_code_total{type="5xx"}[5m]))
+          > 0.05 * sum by (job, namespace, instance, pod) (
+            rate(vault_core_response_status_code[5m]) or rate(vault_core_response_status_code_total[5m]))
         for: 5m
         labels: { severity: critical }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} returns server errors for more than 5% of requests"
+          summary: "{{ or $labels.pod $labels.instance }} returns server errors for more than 5% of requests"
       - alert: CofferOverloaded
         # Closing an idle connection fails no request.
         expr: >-
-          sum by (job, namespace, instance, queue) (increase(coffer_overload_rejections_total{reason!="idle"}[5m])) > 20
+          sum by (job, namespace, instance, pod, queue) (increase(coffer_overload_rejections_total{reason!="idle"}[5m])) > 20
         for: 1m
         labels: { severity: warning }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} is overloaded and drops work in its {{ $labels.queue }} queue"
+          summary: "{{ or $labels.pod $labels.instance }} is overloaded and drops work in its {{ $labels.queue }} queue"
       - alert: CofferLeasesStuck
         expr: vault_expire_num_irrevocable_leases > 0
         for: 15m
@@ -216,4 +232,4 @@ groups:
         labels: { severity: warning }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
-          summary: "{{ $labels.instance }} has {{ $value }} barrier keys: at 7168, time-based and manual rotation stop. Rotate less often"
+          summary: "{{ or $labels.pod $labels.instance }} has {{ $value }} barrier keys: at 7168, time-based and manual rotation stop. Rotate less often"

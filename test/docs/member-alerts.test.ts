@@ -25,3 +25,36 @@ test("a job named vault counts only if it scrapes Coffer", { skip }, () => {
   ]);
   assertAlerts(coffer, "CofferNoNodes", []);
 });
+
+test("CofferNoSpareMember needs a member that could be spare, and is missing", { skip }, () => {
+  const leader = 'job="coffer",instance="a"';
+  const cluster = (voters: number, isConnected: number) => [
+    ...series([`vault_autopilot_failure_tolerance{${leader}}`], 0),
+    ...series([`coffer_raft_voters{${leader}}`], voters),
+    ...series([`coffer_member_connected{${leader},node_id="b"}`], isConnected),
+  ];
+  assertAlerts(cluster(1, 1), "CofferNoSpareMember", []);
+  assertAlerts(cluster(3, 1), "CofferNoSpareMember", []);
+  assertAlerts(cluster(3, 0), "CofferNoSpareMember", [
+    {
+      labels: { job: "coffer", instance: "a" },
+      summary: "The cluster will lose quorum if one more voter fails",
+    },
+  ]);
+});
+
+for (const suffix of ["", "_total"])
+  test(`alerts read Vault's counters with the suffix "${suffix}", and name the pod`, { skip }, () => {
+    const labels = { instance: "10.0.0.1:8210", pod: "vault-0" };
+    const node = 'instance="10.0.0.1:8210",pod="vault-0"';
+    const input = [
+      `vault_audit_log_request_failure${suffix}{${node}}`,
+      `vault_core_response_status_code${suffix}{${node},type="5xx"}`,
+    ].map((name) => ({ series: name, values: "0+5x30" }));
+    assertAlerts(input, "CofferAuditFails", [
+      { labels, summary: "vault-0 is rejecting requests because no audit device can write" },
+    ]);
+    assertAlerts(input, "CofferErrors", [
+      { labels, summary: "vault-0 returns server errors for more than 5% of requests" },
+    ]);
+  });
