@@ -3,5 +3,3 @@ injector: { enabled: false }
 server:
   authDelegator: { enabled: false }
   quorumGuard: { admissionPolicy: false }
-  # Without the admission policy, a rolling update can lose the quorum.
-  updateStrategyType: OnDelete

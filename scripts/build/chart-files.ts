@@ -1,7 +1,8 @@
 // Copies files into the Helm chart, whose templates cannot read the originals. Symbolic links do not work:
-// Flux drops them, and Helm warns about each.
-import { copyFileSync } from "node:fs";
+// Flux drops them, and Helm warns about each. Also writes the schema of its values.
+import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { chartSchema } from "./chart-schema.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 
@@ -15,4 +16,9 @@ export const CHART_FILES: readonly { original: string; copy: string }[] = Object
   copy: join(ROOT, "deploy/helm/coffer/files", name),
 }));
 
-if (import.meta.main) for (const { original, copy } of CHART_FILES) copyFileSync(original, copy);
+export const SCHEMA_FILE = join(ROOT, "deploy/helm/coffer/values.schema.json");
+
+if (import.meta.main) {
+  for (const { original, copy } of CHART_FILES) copyFileSync(original, copy);
+  writeFileSync(SCHEMA_FILE, chartSchema());
+}

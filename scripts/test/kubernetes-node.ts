@@ -122,7 +122,9 @@ const stages = values.stages?.split(",") ?? [];
 const isChart =
   !values.overview && !values.article && values.pods === undefined && values.starts === undefined;
 const needsReleased =
-  isChart && (stages.length === 0 || stages.some((stage) => ["upgrade", "earlier-rollback"].includes(stage)));
+  isChart &&
+  !values.stay &&
+  (stages.length === 0 || stages.some((stage) => ["upgrade", "earlier-rollback"].includes(stage)));
 const folder = mkdtempSync(join(tmpdir(), "coffer-pasted-"));
 let isInterrupted = false;
 const interrupted = new Promise<void>((resolve) => {

@@ -2,8 +2,6 @@
 image:
   repository: coffer # such as 123456789012.dkr.ecr.eu-central-1.amazonaws.com/coffer
 server:
-  # Ends the renewals of deleted service accounts.
-  authDelegator: { readServiceAccounts: true }
   serviceAccount:
     annotations: { eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/coffer" }
   ha:

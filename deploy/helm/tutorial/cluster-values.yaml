@@ -4,7 +4,8 @@ server:
   ha: { apiAddr: "https://$(VAULT_K8S_POD_NAME).vault-internal.vault.svc:8200" }
   seal:
     transit: { address: "https://peer.vault.svc:8200", secretName: peer-unseal }
-  snapshotStorage: { enabled: true }
+  # Lets the pods share a host. Remove it in production.
+  spread: preferred
   initialize:
     enabled: true
     requests:

@@ -4,3 +4,5 @@ server:
   ha: { replicas: 1 }
   seal: { static: true }
   initialize: { enabled: true, unsealPeer: true }
+serverTelemetry:
+  listener: { enabled: true }

@@ -1,4 +1,5 @@
-# The Prometheus of docs/kubernetes/tutorial.md. It scrapes every server, evaluates the chart's alerts, and keeps no data.
+# The Prometheus of docs/kubernetes/tutorial.md. It scrapes the cluster and its peer, evaluates the chart's alerts,
+# and keeps no data.
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: prometheus, namespace: vault }
@@ -10,7 +11,16 @@ data:
       - job_name: coffer
         scheme: https
         tls_config: { ca_file: ca.crt, server_name: vault-internal }
-        dns_sd_configs: [{ names: [vault-internal.vault.svc], type: A, port: 8210, refresh_interval: 10s }]
+        static_configs:
+          - targets: [vault-0.vault-internal:8210, vault-1.vault-internal:8210, vault-2.vault-internal:8210]
+        relabel_configs: &pod
+          - { source_labels: [__address__], regex: '([^.]+).*', target_label: instance }
+      # The alerts tell clusters apart by their jobs.
+      - job_name: coffer-peer
+        scheme: https
+        tls_config: { ca_file: peer-ca.crt, server_name: peer-internal }
+        static_configs: [{ targets: [peer-0.peer-internal:8210] }]
+        relabel_configs: *pod
 ---
 apiVersion: v1
 kind: Pod
@@ -36,3 +46,4 @@ spec:
           - configMap: { name: prometheus }
           - configMap: { name: vault-alerts }
           - secret: { name: vault-tls, items: [{ key: ca.crt, path: ca.crt }] }
+          - secret: { name: peer-tls, items: [{ key: ca.crt, path: peer-ca.crt }] }

@@ -28,15 +28,6 @@ function checked(server: object) {
 }
 
 describe("a change to a Helm release", { skip }, () => {
-  test("makes the last pod the canary, without changing the pod template", () => {
-    const [three = [], five = []] = [3, 5].map((replicas) => manifestsWith({ server: { ha: { replicas } } }));
-    const pod = podIn(three, "StatefulSet");
-    const { name, key } = pod.containers[0].env.find((one: Manifest) => one.name === "COFFER_CANARY_POD")
-      .valueFrom.configMapKeyRef;
-    assert.equal(five.find(({ metadata }) => metadata.name === name).data[key], "vault-4");
-    assert.deepEqual(podIn(five, "StatefulSet"), pod);
-  });
-
   test("pauses background work without a rollout, also with a configuration of the user's own", () => {
     const server = { ha: { raft: { config: 'storage "raft" { path = "/vault/data" }' } } };
     const [running = [], paused = []] = [false, true].map((pauseBackgroundWork) =>
@@ -175,11 +166,11 @@ describe("a change to a Helm release", { skip }, () => {
       assert.doesNotMatch(JSON.stringify(checked(server)), /"fail"/);
   });
 
-  test("adds a Job to a release without one only on request", () => {
+  test("is checked although the chart generates no Secret, unless the values decline", () => {
     const jobWith = (more: object) =>
       podIn(manifestsWith({ server: { tls: { secretName: "own" }, ...more } }), "Job");
-    assert.equal(jobWith({}), undefined);
-    assert.equal(jobWith({ checkConfig: true }).containers[0].name, "check-config");
+    assert.equal(jobWith({}).containers[0].name, "check-config");
+    assert.equal(jobWith({ checkConfig: false }), undefined);
   });
 
   test("does not render with a request that every pod would reject", () => {

@@ -36,14 +36,16 @@ describe("the Helm chart in operation", { skip }, () => {
     assert.match(run(upgrade, { server: { quorumGuard: { admissionPolicy: true } } }), /AdmissionPolicy/);
   });
 
-  test("warns of rolling updates without the policy", () => {
-    const warns = (server: object): boolean =>
-      run(["install", "vault", "--dry-run=client"], {
-        server: { seal: { static: true }, ...server },
-      }).includes("no admission policy");
+  test("several pods are updated automatically only with the policy", () => {
+    const strategyWith = (server: object): string =>
+      find(manifestsWith({ server: { seal: { static: true }, ...server } }), "StatefulSet").spec
+        .updateStrategy.type;
     const authDelegator = { enabled: false };
-    const servers = [{ authDelegator }, { authDelegator, updateStrategyType: "OnDelete" }, {}];
-    assert.deepEqual(servers.map(warns), [true, false, false]);
+    assert.deepEqual([{}, { authDelegator }, { authDelegator, ha: { replicas: 1 } }].map(strategyWith), [
+      "RollingUpdate",
+      "OnDelete",
+      "RollingUpdate",
+    ]);
   });
 
   test("the values for one namespace create no cluster-wide object", () => {
@@ -130,7 +132,9 @@ describe("the Helm chart in operation", { skip }, () => {
 
   for (const value of ["none", "listener", "serviceMonitor", "alerts"])
     test(`metrics need no token only on request: ${value}`, () => {
-      const manifests = manifestsWith({ serverTelemetry: { [value]: { enabled: true } } });
+      const manifests = manifestsWith({
+        serverTelemetry: value === "none" ? {} : { [value]: { enabled: true } },
+      });
       assert.equal(JSON.stringify(manifests).includes("unauthenticated_metrics_access"), value !== "none");
     });
 
@@ -181,6 +185,42 @@ describe("the Helm chart in operation", { skip }, () => {
     }
   });
 
+  test("every load balancer has the source ranges and the extra ports, and the values can omit two of them", () => {
+    const loadBalancerSourceRanges = ["10.0.0.0/8"];
+    const service = {
+      type: "LoadBalancer",
+      loadBalancerSourceRanges,
+      extraPorts: [{ name: "kmip", port: 5696 }],
+    };
+    const balancersWith = (more: object) =>
+      manifestsWith({ server: { service: { ...service, ...more } } })
+        .filter(({ spec }) => spec?.type === "LoadBalancer")
+        .map(({ spec }) => [spec.loadBalancerSourceRanges, spec.ports.at(-1).port]);
+    const expected = [loadBalancerSourceRanges, 5696];
+    assert.deepEqual(balancersWith({}), [expected, expected, expected]);
+    assert.deepEqual(balancersWith({ active: { enabled: false }, standby: { enabled: false } }), [expected]);
+    assert.throws(() => balancersWith({ type: "NodePort" }), /loadBalancerSourceRanges cannot restrict/);
+  });
+
+  test("the pod and the release take the additions of Vault's chart", () => {
+    const server = {
+      hostAliases: [{ ip: "10.0.0.1", hostnames: ["db"] }],
+      extraPorts: [{ name: "kmip", containerPort: 5696 }],
+      terminationGracePeriodSeconds: 90,
+    };
+    const extraObjects = [
+      { apiVersion: "v1", kind: "Secret", metadata: { name: "{{ .Release.Name }}-own" } },
+    ];
+    const manifests = manifestsWith({ server, extraObjects });
+    const { hostAliases, terminationGracePeriodSeconds, containers } = find(manifests, "StatefulSet").spec
+      .template.spec;
+    assert.deepEqual(
+      { hostAliases, terminationGracePeriodSeconds, extraPorts: containers[0].ports.slice(-1) },
+      server,
+    );
+    assert.ok(find(manifests, "Secret", "vault-own"));
+  });
+
   test("a TLS route leads to a Service whose certificate has its host", () => {
     const tlsRoute = {
       enabled: true,
@@ -213,23 +253,15 @@ describe("the Helm chart in operation", { skip }, () => {
     );
     assert.deepEqual(
       manifests.flatMap(({ subjects = [] }) => subjects).map(({ name }) => name),
-      ["own", "own", "own"],
+      ["own", "own", "own", "own"],
     );
   });
 
-  test("keeps its own service account if the values have Vault's settings for one", () => {
-    const expected = manifestsWith({});
-    for (const serviceAccount of [
-      { create: true, name: "own" },
-      { create: false, name: "vault" },
-    ])
-      assert.deepEqual(manifestsWith({ server: { serviceAccount } }), expected);
-  });
-
-  test("lets the token reviewer read service accounts only on request", () => {
+  test("lets the token reviewer read service accounts, unless the values decline", () => {
     const name = "vault-vault-serviceaccounts";
-    assert.doesNotMatch(JSON.stringify(manifestsWith({})), new RegExp(name));
-    const manifests = manifestsWith({ server: { authDelegator: { readServiceAccounts: true } } });
+    const declined = manifestsWith({ server: { authDelegator: { readServiceAccounts: false } } });
+    assert.equal(find(declined, "ClusterRole", name), undefined);
+    const manifests = manifestsWith({});
     const { roleRef, subjects } = find(manifests, "ClusterRoleBinding", name);
     assert.deepEqual(subjects, [{ kind: "ServiceAccount", name: "vault", namespace: "vault" }]);
     assert.deepEqual(find(manifests, "ClusterRole", roleRef.name).rules, [

@@ -1,7 +1,7 @@
 // Pods without volumes, and the record that protects them. `npm test -- --kubernetes --article` uses real pods.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { type Manifest, manifestsWith, run, skip } from "./rendered-chart.ts";
+import { type Manifest, manifestsWith, skip } from "./rendered-chart.ts";
 
 const MYSQL = '# Formerly storage "raft"\nstorage "mysql" { address = "db:3306" }';
 
@@ -34,12 +34,6 @@ describe("the Helm chart's data volume", { skip }, () => {
         /server.dataStorage.ephemeral requires external storage/,
         config,
       );
-  });
-
-  test("stays, with a warning, if Vault's value disables it", () => {
-    const values = serverWith(MYSQL, { enabled: false });
-    assert.deepEqual(statefulSetWith(values), statefulSetWith(serverWith(MYSQL, {})));
-    assert.match(run(["install", "vault", "--dry-run=client"], values), /have data volumes despite/);
   });
 
   test("is the only record that outlives the StatefulSet, unless it is ephemeral", () => {

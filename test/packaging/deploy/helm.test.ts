@@ -100,11 +100,9 @@ describe("the Helm chart", { skip }, () => {
     const manifests = manifestsWith(VALUES["with everything"] ?? {});
     const { rules } = manifests.find(({ kind }) => kind === "PrometheusRule").spec.groups[0];
     const { data } = manifests.find(({ metadata }) => metadata.name === "vault-dashboard");
-    const queries = [
-      ...rules,
-      ...JSON.parse(data["coffer.json"]).panels.flatMap(({ targets = [] }: Manifest) => targets),
-    ];
-    const series = queries.flatMap(({ expr }) => expr.match(/\b(up|(vault|coffer|process)_\w+)\b\S*/g));
+    const [, cluster, namespace] = JSON.parse(data["coffer.json"]).templating.list;
+    const queries = [...rules.map(({ expr }: Manifest) => expr), cluster.query, namespace.query];
+    const series = queries.flatMap((query) => query.match(/\b(up|(vault|coffer|process)_\w+)\b\S*/g));
     for (const one of series) assert.match(one, /^\w+\{job="vault-internal",namespace="vault"[,}]/);
   });
 
@@ -176,14 +174,26 @@ describe("the Helm chart", { skip }, () => {
     );
   });
 
-  test("values that the chart does not know are named, and labels that it sets itself are rejected", () => {
-    const values = { server: { hostNetwork: true, ha: { enabled: true } }, global: { psp: {} } };
-    const notes = run(["install", "vault", "--dry-run=client"], values);
-    assert.match(
-      notes,
-      /no such values.*:\n {2}global\.psp\n {2}server\.ha\.enabled\n {2}server\.hostNetwork\n*$/,
-    );
-    assert.doesNotMatch(run(["install", "vault", "--dry-run=client"], {}), /no such values/);
+  test("values that the chart would ignore are rejected by name", () => {
+    for (const [values, name] of [
+      [{ server: { ha: { replica: 5 } } }, "'replica'"],
+      [{ server: { route: { enabled: true } } }, "'route'"],
+      [{ server: { image: { tags: "a" } } }, "'tags'"],
+      [{ server: { service: { port: 443 } } }, "service/port"],
+      [{ server: { dataStorage: { enabled: false } } }, "dataStorage/enabled"],
+      [{ server: { serviceAccount: { name: "own" } } }, "serviceAccount/name"],
+      [{ server: { seal: { static: "false" } } }, "seal/static"],
+      [{ global: { psp: {} } }, "global.psp"],
+    ] as const)
+      assert.throws(() => manifestsWith(values), new RegExp(name));
+  });
+
+  test("values that describe what the chart does anyway are accepted", () => {
+    const server = { ha: { enabled: true, raft: { enabled: true } }, serviceAccount: { create: true } };
+    assert.deepEqual(manifestsWith({ server }), manifestsWith({}));
+  });
+
+  test("labels that the chart sets itself are rejected", () => {
     assert.throws(
       () => manifestsWith({ global: { labels: { component: "db" } } }),
       /sets the label "component" itself/,
@@ -246,9 +256,9 @@ describe("the Helm chart", { skip }, () => {
   });
 
   test("a strict spread is rejected if other values would replace its rules", () => {
-    const affinity = { nodeAffinity: {} };
-    assert.throws(() => manifestsWith({ server: { spread: "hosts", affinity } }), /server.affinity replaces/);
-    assert.throws(() => manifestsWith({ server: { spread: "zone" } }), /server.spread must be/);
+    const affinity = { podAntiAffinity: {} };
+    assert.throws(() => manifestsWith({ server: { spread: "hosts", affinity } }), /podAntiAffinity replaces/);
+    assert.throws(() => manifestsWith({ server: { spread: "zone" } }), /server.spread.*must be/);
   });
 
   test("a server elsewhere leaves none here, and its address goes everywhere", () => {

@@ -26,6 +26,7 @@ export class EksGuide {
     assert.equal(this.#blocks.length, STEPS.length, "the guide has other blocks");
     const filter = (path: string): boolean => !/\/\.terraform|\.tfstate/.test(path);
     cpSync(join(ROOT, "deploy/helm/eks"), join(directory, "deploy/helm/eks"), { recursive: true, filter });
+    this.edit("values.yaml", /^server:$/m, "$&\n  spread: preferred");
     symlinkSync(join(checkout, "deploy/helm/coffer"), join(directory, "deploy/helm/coffer"));
     const mirror = `filesystem_mirror { path = "${join(TERRAFORM_HOME, "plugins")}" }`;
     this.write(".terraformrc", `provider_installation {\n${mirror}\n}\n`);

@@ -1,4 +1,5 @@
-# See docs/kubernetes/helm.md. Names match Vault's chart where the meaning is the same.
+# See docs/kubernetes/helm.md. Names match Vault's chart where the meaning is the same, and other names are rejected.
+# Where a comment says "kept", the default applies to a new release, and an upgrade keeps what the release has.
 global:
   imagePullSecrets: []
   # Address of an external server. If set, this release deploys no server.
@@ -27,18 +28,17 @@ server:
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 1Gi }
-  # RollingUpdate or OnDelete. If empty, RollingUpdate with auto-unseal, and otherwise OnDelete.
+  # RollingUpdate or OnDelete. If empty, RollingUpdate with auto-unseal and either the admission policy or a single pod.
   updateStrategyType: ""
   quorumGuard:
     # Stop rolling updates that would lose the quorum.
     enabled: true
     # A cluster-wide ValidatingAdmissionPolicy, which also guards rollouts that `helm upgrade` cannot check.
-    # "-": an installation on Kubernetes 1.30 or later has it if authDelegator is enabled, and an upgrade keeps the choice.
-    admissionPolicy: "-"
+    admissionPolicy: "-" # on Kubernetes 1.30 or later, if authDelegator is enabled; kept
   ha:
     replicas: 3
     # The address in redirects and sys/leader. The default resolves only in this namespace. For all namespaces, use
-    # https://$(VAULT_K8S_POD_NAME).RELEASE-internal.NAMESPACE.svc:8200.
+    # https://$(VAULT_K8S_POD_NAME).RELEASE-internal.NAMESPACE.svc:8200. It is also the default OIDC issuer.
     apiAddr: ""
     raft:
       # HCL that replaces the entire configuration.
@@ -48,8 +48,8 @@ server:
   extraConfig: ""
   # For an incident: pods that start with it run no revocations, rotations, jobs or scheduled snapshots.
   pauseBackgroundWork: false
-  # Check the image and the configuration in the hook Job, before anything is applied.
-  checkConfig: "-" # if the chart generates a Secret, and so needs the Job anyway
+  # Check the image and the configuration in the hook Job, before anything is applied. Needs permission to create Jobs.
+  checkConfig: true
   tls:
     # Secret with tls.crt, tls.key and ca.crt. If empty, the chart generates one.
     secretName: ""
@@ -64,6 +64,8 @@ server:
   seal:
     # static or transit: the seal that a migration to Shamir replaces.
     disabled: ""
+    # The type of a seal that an upgrade may remove without a migration, because it is lost or was never used.
+    remove: ""
     # A seal stanza in HCL, such as `seal "awskms" { ... }`.
     config: ""
     # Generate a static seal key in a Secret. Anyone who can read that Secret and the volumes can read all data.
@@ -84,36 +86,50 @@ server:
   # Self-initialization, which requires auto-unseal. These values apply only to the first start of a cluster.
   initialize:
     enabled: false
-    # Enable an audit device: a file on the auditStorage volume, or else standard output.
+    # Enable an audit device: a file on the auditStorage volume that rotates at 100 MiB, or else standard output.
     audit: true
     admin:
       # The service account that logs in with the `admin` role. If empty, the chart creates RELEASE-admin.
       serviceAccount: ""
       namespace: ""
       tokenTTL: 1h
-      # A second login with full access, at auth/coffer-admin.
+      # A second login with full access and its own policy, at auth/coffer-admin.
       separateLogin: "-" # unless `requests` may restrict the administrator
     # Path of a KV v2 mount. If empty, there is none.
     kvPath: secret
     # Make this cluster a peer. Its Secret RELEASE-unseal is for server.seal.transit of the other cluster.
     unsealPeer: false
-    # Additional requests, in order: [{ path, data, operation, name, token, allow_failure }]
+    # Additional requests, in order: [{ path, data, operation, name, token, allow_failure }]. The default operation is update.
     requests: []
     # ASCII-armored PGP public keys. Each gets one recovery key. If empty, create recovery keys after the first login.
     recovery: { pgpKeys: [], threshold: null, unseals: false }
   # `ephemeral` replaces the volume with an emptyDir, and requires external storage. See docs/kubernetes/storage.md.
   dataStorage: { ephemeral: false, size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
+  audit:
+    # Declare the audit device `stdout`, which writes to the container's log.
+    stdout: "-" # unless the values enable self-initialization or declare a device; kept
   auditStorage: { enabled: false, size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
-  # Setting either declares the audit device `file` on the auditStorage volume, and clearing both disables that device.
+  # Setting either declares the audit device `file` at /vault/audit/audit.log, which replaces any device of that name.
+  # Clearing both disables it.
   # `bytes` defaults to 100MiB. No rotated log is deleted unless `maxFiles` is above 0.
   auditRotation: { bytes: "", maxFiles: "" }
-  # A volume for daily snapshots. To add or grow a volume later, see docs/kubernetes/storage.md.
-  snapshotStorage: { enabled: false, size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
+  # A volume for daily snapshots. "-": unless the storage is external or your HCL sets snapshot_folder; kept.
+  # To add or grow a volume later, see docs/kubernetes/storage.md.
+  snapshotStorage: { enabled: "-", size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
+  # The fields of a snapshot schedule, such as { storage_type: aws-s3, aws_s3_bucket: backups, aws_s3_region: eu-central-1 }.
+  snapshotBucket: {}
   # LoadBalancer and NodePort open the API to clients outside the cluster.
   service:
     type: ClusterIP
     nodePort: null
+    # With the type LoadBalancer, the CIDR blocks that may connect.
+    loadBalancerSourceRanges: []
     annotations: {}
+    # RELEASE-active and RELEASE-standby share the other settings, so each would get its own load balancer.
+    active: { enabled: true, annotations: {} }
+    standby: { enabled: true, annotations: {} }
+    # More ports of the Services, such as [{ name: kmip, port: 5696 }].
+    extraPorts: []
     # Local keeps the addresses of external clients, for audit logs and CIDR constraints.
     externalTrafficPolicy: ""
     ipFamilyPolicy: ""
@@ -127,6 +143,7 @@ server:
       apiVersion: gateway.networking.k8s.io/v1
       # The chart adds these names to its certificate.
       hosts: []
+      # [{ name: public, namespace: gateways, sectionName: tls }]
       parentRefs: []
       activeService: true
       labels: {}
@@ -153,9 +170,8 @@ server:
     enabled: true
     # Also allow it to read namespaces, for roles with bound_service_account_namespace_selector.
     readNamespaces: false
-    # Also allow it to read service accounts, so that the tokens of deleted accounts stop renewing. Recommended.
-    # It is off by default, because the installing account must be allowed to create this ClusterRole.
-    readServiceAccounts: false
+    # Also allow it to read service accounts, so that the tokens of deleted accounts stop renewing.
+    readServiceAccounts: "-" # if authDelegator is enabled
   networkPolicy:
     enabled: false
     # Sources allowed to call the API. If empty, all are allowed.
@@ -165,6 +181,11 @@ server:
   extraEnvironmentVars: {}
   # [{ envName, secretName, secretKey }]
   extraSecretEnvironmentVars: []
+  # More ports of the server's container.
+  extraPorts: []
+  hostAliases: []
+  # A leader needs time to transfer leadership and finish its requests.
+  terminationGracePeriodSeconds: 60
   extraInitContainers: []
   # Sidecars. They can mount `volumes`, and the chart's own, such as audit.
   extraContainers: []
@@ -174,9 +195,9 @@ server:
   volumeMounts: []
   annotations: {}
   extraLabels: {}
-  # preferred: pods use different hosts and zones if they can. hosts: each needs its own host. zones: they also need three zones.
-  spread: preferred
-  # These replace the rules of `spread` for hosts and for zones.
+  # hosts: each pod needs its own host. zones: they also need three zones. preferred: they share if they must, as in a trial.
+  spread: "-" # hosts; kept
+  # A podAntiAffinity here replaces the rule of `spread` for hosts, and the constraints replace its rule for zones.
   affinity: {}
   topologySpreadConstraints: []
   tolerations: []
@@ -186,7 +207,7 @@ server:
   test:
     # Secret whose key `token` has the policy from `coffer chaos -output-policy`. If empty, the release has no test.
     tokenSecret: ""
-    # Delete the leader's pod, and keep testing until its replacement is ready.
+    # Delete the leader's pod, and keep testing until its replacement is ready. Requires auto-unseal.
     deleteLeader: false
     # Such as [-fault=step-down, -max-outage=2s]
     extraArgs: []
@@ -196,8 +217,9 @@ server:
       limits: { memory: 512Mi }
   # The pod of the hook Job that generates Secrets and checks the configuration. It opts out of Istio's and Linkerd's sidecars.
   generateSecrets:
+    # For other meshes.
     annotations: {}
-    # For each of its containers.
+    # For each of its containers. Add a CPU limit if a quota requires one.
     resources:
       requests: { cpu: 100m, memory: 64Mi }
       limits: { memory: 192Mi }
@@ -283,3 +305,6 @@ serverTelemetry:
   prometheusRules: { enabled: false, selectors: {} }
   alerts: { enabled: false, labels: {} }
   dashboard: { enabled: false, labels: { grafana_dashboard: "1" } }
+
+# More objects of the release, as maps or text. Each is a template.
+extraObjects: []

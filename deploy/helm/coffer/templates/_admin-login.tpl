@@ -81,7 +81,7 @@ whatever the values do to the administrator. Values that configure the separate 
 {{- $server := .Values.server }}
 {{- $wanted := toString $server.initialize.admin.separateLogin }}
 {{- if not (has $wanted (list "true" "false" "-")) }}{{ fail "server.initialize.admin.separateLogin must be true, false or \"-\"" }}{{ end }}
-{{- $code := regexReplaceAll `("(?:\\.|[^"\\\n])*")|(?:#|//).*|/\*(?s:.*?)\*/` (print $server.extraConfig "\n" $server.ha.raft.config) "${1}" }}
+{{- $code := include "coffer.ownConfig" . }}
 {{- $isConfigured := regexMatch `path"?\s*[=:]\s*"[\w/]*auth/coffer-admin[/"]` $code }}
 {{- $isTaken := false }}
 {{- range $server.initialize.requests }}

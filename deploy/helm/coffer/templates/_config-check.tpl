@@ -5,15 +5,10 @@
 {{- end }}
 {{- end }}
 
-{{/*
-The input of `vault kubernetes check-config`, or nothing if the release has no check. By default, a release that needs no
-Job has none, because its user may lack the permission.
-*/}}
+{{/* The input of `vault kubernetes check-config`, or nothing if the release has no check. */}}
 {{- define "coffer.configCheck" -}}
 {{- $server := .Values.server }}
-{{- $choice := toString $server.checkConfig }}
-{{- $isWanted := or (eq $choice "true") (and (ne $choice "false") (include "coffer.generates" .)) }}
-{{- if and $isWanted (include "coffer.hasServer" .) (not (include "coffer.configObstacle" .)) }}
+{{- if and (ne (toString $server.checkConfig) "false") (include "coffer.hasServer" .) (not (include "coffer.configObstacle" .)) }}
 {{- $files := include "coffer.configFiles" . | fromYaml }}
 {{- /* The data of the values' own requests may be secret. */}}
 {{- if and $server.initialize.enabled (not (include "coffer.hasCredentials" (toJson $server.initialize.requests))) }}
@@ -33,8 +28,7 @@ Job has none, because its user may lack the permission.
 - name: check-config
   image: {{ include "coffer.image" (list . .Values.server.image) }}
   imagePullPolicy: {{ .Values.image.pullPolicy }}
-  # COFFER_CONFIG_CHECK replaces this command, except in images that have no check.
-  args: [version]
+  args: [vault, kubernetes, check-config]
   {{- $variables := include "coffer.environment" (list (include "coffer.serverVariables" .) .Values.server) | fromYamlArray }}
   {{- /* A hook runs before the Secrets of its own release exist. */}}
   {{- range $variables }}{{ with dig "valueFrom" "secretKeyRef" nil . }}{{ $_ := set . "optional" true }}{{ end }}{{ end }}

@@ -1,3 +1,13 @@
+{{/* Takes HCL. */}}
+{{- define "coffer.withoutComments" -}}
+{{- regexReplaceAll `("(?:\\.|[^"\\\n])*")|(?:#|//).*|/\*(?s:.*?)\*/` . "${1}" }}
+{{- end }}
+
+{{/* The HCL of the values, without comments. */}}
+{{- define "coffer.ownConfig" -}}
+{{- include "coffer.withoutComments" (print (.Values.server.extraConfig | default "") "\n" (.Values.server.ha.raft.config | default "")) }}
+{{- end }}
+
 {{- define "coffer.storageStanza" -}}
 {{- $name := include "coffer.name" . }}
 {{- $scheme := include "coffer.scheme" . -}}
@@ -60,10 +70,6 @@ beside another seal. The chart's numbers are high, so that a seal of the values 
 {{- else }}
     cluster_name = {{ $name | quote }}
     ui           = true
-{{- if .Values.server.snapshotStorage.enabled }}
-
-    snapshot_folder = "/vault/snapshots"
-{{- end }}
 
 {{ include "coffer.storageStanza" . | indent 4 }}
 
@@ -146,9 +152,17 @@ beside another seal. The chart's numbers are high, so that a seal of the values 
 {{ . | indent 4 }}
 {{- end }}
 {{- end }}
-{{- if include "coffer.declaresAudit" . }}
-{{- if not .Values.server.auditStorage.enabled }}{{ fail "server.auditRotation requires server.auditStorage.enabled" }}{{ end }}
+{{- $toStdout := eq (get .Choices "audit-stdout") "true" }}
+{{- if or $toStdout (include "coffer.rotatesAudit" .) }}
   audit.hcl: |
+{{- end }}
+{{- if $toStdout }}
+    audit "file" "stdout" {
+      options { file_path = "stdout" }
+    }
+{{- end }}
+{{- if include "coffer.rotatesAudit" . }}
+{{- if not .Values.server.auditStorage.enabled }}{{ fail "server.auditRotation requires server.auditStorage.enabled" }}{{ end }}
     audit "file" "file" {
       options {
         file_path        = "/vault/audit/audit.log"
@@ -157,13 +171,29 @@ beside another seal. The chart's numbers are high, so that a seal of the values 
       }
     }
 {{- end }}
+{{- if or (include "coffer.hasSnapshotVolume" .) .Values.server.snapshotBucket }}
+  snapshots.hcl: |
+{{- end }}
+{{- if include "coffer.hasSnapshotVolume" . }}
+    snapshot_folder = "/vault/snapshots"
+{{- end }}
+{{- with .Values.server.snapshotBucket }}
+    snapshot_schedule "bucket" {
+{{- range $field, $value := . }}
+{{- if and (regexMatch `(secret_access_key|session_token|account_key)$` $field) (not (hasPrefix "env://" (toString $value))) }}
+{{- fail (printf "server.snapshotBucket.%s would be readable in a ConfigMap: set it to env://NAME, and add NAME to server.extraSecretEnvironmentVars" $field) }}
+{{- end }}
+      {{ $field }} = {{ include "coffer.hcl" $value }}
+{{- end }}
+    }
+{{- end }}
 {{ end }}
 
 {{/* A change to this text starts a rollout. It omits what only a pod without data uses: the join list and self-initialization. */}}
 {{- define "coffer.revisionConfig" -}}
 {{- $files := include "coffer.configFiles" . | fromYaml }}
 {{- with $files.Error }}{{ fail (print "the server's configuration cannot be rendered: " .) }}{{ end }}
-{{- $text := print (get $files "coffer.hcl") (get $files "audit.hcl") }}
+{{- $text := print (get $files "coffer.hcl") (get $files "audit.hcl") (get $files "snapshots.hcl") }}
 {{- if .Values.server.ha.raft.config }}{{ $text }}
 {{- else }}{{ $text | replace (print (include "coffer.storageStanza" .) "\n\n") "" }}
 {{- end }}

@@ -67,19 +67,6 @@ component: {{ last . }}
 {{- define "vault.name" -}}coffer{{- end }}
 {{- define "vault.fullname" -}}{{ include "coffer.name" . }}{{- end }}
 
-{{/* Takes a list of a path, the values there and those that the chart knows. Prints the paths of others. */}}
-{{- define "coffer.unknownValues" -}}
-{{- $path := first . }}
-{{- $known := last . }}
-{{- range $name, $value := index . 1 }}
-{{- if not (hasKey $known $name) }}
-  {{ $path }}{{ $name }}
-{{- else if and (kindIs "map" $value) (kindIs "map" (get $known $name)) (get $known $name) }}
-{{- include "coffer.unknownValues" (list (printf "%s%s." $path $name) $value (get $known $name)) }}
-{{- end }}
-{{- end }}
-{{- end }}
-
 {{- define "coffer.podSecurity" -}}
 runAsNonRoot: true
 {{- if not .Values.global.openshift }}
@@ -124,12 +111,12 @@ job=~"coffer|{{ include "coffer.name" . }}-internal"
 {{- end -}}
 {{- end }}
 
-{{/* Takes a list of the context and rules or a dashboard. Two releases may share one Prometheus, as a cluster and its peer do. */}}
+{{/* Takes a list of the context and alert rules. Two releases may share one Prometheus, as a cluster and its peer do. */}}
 {{- define "coffer.scopedQueries" -}}
 {{- $context := first . -}}
 {{- $text := last . -}}
 {{- if $context.Values.serverTelemetry.serviceMonitor.enabled -}}
-{{- $text = $text | replace `{job="vault"}` `{job="coffer"}` -}}
+{{- $text = $text | replace `{job=~"vault|coffer-.+"}` `{job="coffer"}` | replace `{job="vault"}` `{job="coffer"}` -}}
 {{- $text = regexReplaceAll `\b((?:vault|coffer|process)_[a-z_]+)\b(\{?)` $text `${1}{job="coffer"}${2}` | replace `"coffer"}{` `"coffer",` -}}
 {{- end -}}
 {{- $text | replace `job="coffer"` (include "coffer.job" $context) -}}
@@ -193,7 +180,7 @@ such a reference itself.
 {{- toYaml $merged }}
 {{- end }}
 
-{{- define "coffer.declaresAudit" -}}
+{{- define "coffer.rotatesAudit" -}}
 {{- if or .Values.server.auditRotation.bytes (include "coffer.text" .Values.server.auditRotation.maxFiles) }}true{{ end -}}
 {{- end }}
 
@@ -210,16 +197,6 @@ seal-key: {{ include "coffer.name" . }}-seal
 {{- if and $server.initialize.enabled $server.initialize.unsealPeer }}
 password: {{ include "coffer.name" . }}-unseal
 {{- end }}
-{{- end }}
-{{- end }}
-
-{{/* `helm upgrade --reuse-values` from an earlier chart lacks the defaults of newer values. */}}
-{{- define "coffer.addDefaults" -}}
-{{- $defaults := (.Files.Get "files/known-values.yaml" | fromYaml).server }}
-{{- $server := .Values.server }}
-{{- range list (list $server $defaults "initialize") (list $server $defaults "snapshotStorage") (list $server $defaults "quorumGuard") (list $server $defaults "auditRotation") (list $server $defaults "gateway") (list $server $defaults "generateSecrets") (list $server $defaults "test") (list $server.seal $defaults.seal "transit") }}
-{{- $key := last . }}
-{{- $_ := set (first .) $key (mergeOverwrite (get (index . 1) $key) (get (first .) $key | default dict)) }}
 {{- end }}
 {{- end }}
 

@@ -66,7 +66,7 @@ initialize {{ first . | quote }} {
 {{/* The chart's own requests, as YAML. The audit device comes first, so that it records the others. */}}
 {{- define "coffer.chartRequests" -}}
 {{- $initialize := .Values.server.initialize }}
-{{- if and $initialize.audit (not (include "coffer.declaresAudit" .)) }}
+{{- if and $initialize.audit (not (include "coffer.rotatesAudit" .)) (or .Values.server.auditStorage.enabled (ne (get .Choices "audit-stdout") "true")) }}
 - name: audit
   path: sys/audit/file
   data:

@@ -1,8 +1,10 @@
-{{/* Without auto-unseal, a rolling update would leave pods sealed and waiting for unseal keys. */}}
+{{/*
+Without auto-unseal, a rolling update would leave pods sealed and waiting for unseal keys. Without the admission policy,
+it could lose the quorum, unless a single pod has none to keep.
+*/}}
 {{- define "coffer.updateStrategy" -}}
-{{- $type := .Values.server.updateStrategyType | default (ternary "RollingUpdate" "OnDelete" (eq (include "coffer.autoUnseals" .) "true")) }}
-{{- if not (has $type (list "RollingUpdate" "OnDelete")) }}{{ fail "server.updateStrategyType must be RollingUpdate or OnDelete" }}{{ end }}
-{{- $type }}
+{{- $isSafe := and (include "coffer.autoUnseals" .) (or (include "coffer.hasAdmissionPolicy" .) (eq (int .Values.server.ha.replicas) 1)) }}
+{{- .Values.server.updateStrategyType | default (ternary "OnDelete" "RollingUpdate" (empty $isSafe)) }}
 {{- end }}
 
 {{/* Takes a pod. */}}
@@ -32,7 +34,7 @@ policy pauses the rollout until it is ready.
 {{- $down := list }}
 {{- $files := include "coffer.configFiles" $context | fromYaml }}
 {{- $isChanged := false }}
-{{- range list "coffer.hcl" "audit.hcl" }}
+{{- range list "coffer.hcl" "audit.hcl" "snapshots.hcl" }}
 {{- if and $present (ne (include "coffer.presentConfig" (list $context .)) (get $files . | trim)) }}{{ $isChanged = true }}{{ end }}
 {{- end }}
 {{- $mayRepair := and $isChanged (include "coffer.hasAdmissionPolicy" $context) (eq (dig "metadata" "annotations" "coffer/admission-policy" "" $present) "true") }}
@@ -48,21 +50,15 @@ policy pauses the rollout until it is ready.
 {{- end }}
 {{- end }}
 
-{{/*
-Whether the release has the admission policy. Helm cannot test a permission, and a forbidden lookup is fatal, so an
-upgrade repeats the choice that the StatefulSet records. Without a record, only 0.3.0 can have installed the policy.
-*/}}
-{{- define "coffer.hasAdmissionPolicy" -}}
-{{- $choice := toString .Values.server.quorumGuard.admissionPolicy }}
-{{- if eq $choice "-" }}
-{{- $choice = and .Values.server.authDelegator.enabled (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
-{{- if .Release.IsUpgrade }}
+{{/* Helm removes only its own annotations, so one that was added during an incident would keep the policy off. */}}
+{{- define "coffer.requireNoOverride" -}}
 {{- $name := include "coffer.name" . }}
-{{- /* The StatefulSet is deleted to change its volumes, so a ConfigMap has the record too. */}}
-{{- $record := or (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-rollout")) }}
-{{- $present := dig "metadata" "annotations" dict $record }}
-{{- $choice = get $present "coffer/admission-policy" | default (and $choice (hasKey $present "coffer/pod-template")) }}
+{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if eq (dig "metadata" "annotations" "coffer/quorum-guard" "" $present) "false" }}
+{{- range $present.metadata.managedFields }}
+{{- if and (hasPrefix "kubectl" .manager) (hasKey (dig "fieldsV1" "f:metadata" "f:annotations" dict .) "f:coffer/quorum-guard") }}
+{{- fail (printf "an annotation turns off the quorum guard. Run `kubectl -n %s annotate statefulset/%s coffer/quorum-guard-`, or set server.quorumGuard.enabled=false" $.Release.Namespace $name) }}
 {{- end }}
 {{- end }}
-{{- if eq (toString $choice) "true" }}true{{ end }}
+{{- end }}
 {{- end }}

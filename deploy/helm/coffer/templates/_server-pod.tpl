@@ -35,11 +35,6 @@
 - { name: COFFER_CLUSTER_OWNER, value: {{ $name }} }
 {{- end }}
 {{- end }}
-# Only the image of 0.5.0 reads these two. Without them, it would not stop a bad rollout.
-- name: COFFER_POD_REVISION
-  valueFrom: { fieldRef: { fieldPath: "metadata.labels['controller-revision-hash']" } }
-- name: COFFER_CANARY_POD
-  valueFrom: { configMapKeyRef: { name: {{ $name }}-rollout, key: canary, optional: true } }
 # For running the CLI inside the pod.
 - { name: VAULT_ADDR, value: "{{ $scheme }}://127.0.0.1:8200" }
 {{- if $tls }}
@@ -62,7 +57,10 @@ metadata:
     {{- with $server.annotations }}{{ include "coffer.texts" (list $ .) | nindent 4 }}{{ end }}
 spec:
   serviceAccountName: {{ include "coffer.serviceAccount" . }}
-  terminationGracePeriodSeconds: 60
+  terminationGracePeriodSeconds: {{ $server.terminationGracePeriodSeconds | default 60 | int }}
+  {{- with $server.hostAliases }}
+  hostAliases: {{- toYaml . | nindent 4 }}
+  {{- end }}
   {{- with .Values.global.imagePullSecrets }}
   imagePullSecrets: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -95,6 +93,7 @@ spec:
         - { name: https-internal, containerPort: 8201 }
         - { name: https-peers, containerPort: 8202 }
         - { name: metrics, containerPort: 8210 }
+        {{- with $server.extraPorts }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- $alive := "/v1/sys/health?standbyok=true&haunhealthycode=204&sealedcode=204&uninitcode=204&removedcode=204&drsecondarycode=204" }}
       startupProbe:
         httpGet: { scheme: {{ upper $scheme }}, port: 8200, path: "{{ $alive }}" }
@@ -132,7 +131,7 @@ spec:
         {{- if $server.initialize.recovery.pgpKeys }}
         - { name: recovery-pgp-keys, mountPath: /vault/recovery, readOnly: true }
         {{- end }}
-        {{- if $server.snapshotStorage.enabled }}
+        {{- if include "coffer.hasSnapshotVolume" . }}
         - { name: snapshots, mountPath: /vault/snapshots }
         {{- end }}
         {{- if $server.auditStorage.enabled }}

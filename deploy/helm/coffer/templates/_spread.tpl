@@ -1,32 +1,29 @@
+{{- define "coffer.ownAffinity" -}}
+{{- include "coffer.yaml" (list . (.Values.server.affinity | default dict)) }}
+{{- end }}
+
 {{/* Spreads the server's pods over hosts and zones, as strictly as server.spread says. */}}
 {{- define "coffer.spread" -}}
 {{- $server := .Values.server }}
-{{- $spread := $server.spread | default "preferred" }}
+{{- $spread := .Choices.spread }}
 {{- $selector := include "coffer.selector" (list . "server") | fromYaml | toJson }}
-{{- if not (has $spread (list "preferred" "hosts" "zones")) }}{{ fail "server.spread must be preferred, hosts or zones" }}{{ end }}
-{{- if and (ne $spread "preferred") $server.affinity }}
-{{- fail (printf "server.affinity replaces the rule that server.spread=%s needs: set only one of them" $spread) }}
+{{- $affinity := include "coffer.ownAffinity" . | fromYaml }}
+{{- with $affinity.Error }}{{ fail (print "server.affinity is not a YAML map: " .) }}{{ end }}
+{{- if and (ne $spread "preferred") (hasKey $affinity "podAntiAffinity") }}
+{{- fail (printf "server.affinity.podAntiAffinity replaces the rule that server.spread=%s needs: set only one of them" $spread) }}
 {{- end }}
 {{- if and (eq $spread "zones") $server.topologySpreadConstraints }}
 {{- fail "server.topologySpreadConstraints replaces the rule that server.spread=zones needs: set only one of them" }}
 {{- end }}
-{{- if $server.affinity }}
-affinity: {{- include "coffer.yaml" (list . $server.affinity) | nindent 2 }}
-{{- else if eq $spread "preferred" }}
-affinity:
-  podAntiAffinity:
-    preferredDuringSchedulingIgnoredDuringExecution:
-      - weight: 100
-        podAffinityTerm:
-          topologyKey: kubernetes.io/hostname
-          labelSelector: { matchLabels: {{ $selector }} }
-{{- else }}
-affinity:
-  podAntiAffinity:
-    requiredDuringSchedulingIgnoredDuringExecution:
-      - topologyKey: kubernetes.io/hostname
-        labelSelector: { matchLabels: {{ $selector }} }
+{{- if not (hasKey $affinity "podAntiAffinity") }}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (fromJson $selector)) }}
+{{- $rule := dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term) }}
+{{- if eq $spread "preferred" }}
+{{- $rule = dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)) }}
 {{- end }}
+{{- $_ := set $affinity "podAntiAffinity" $rule }}
+{{- end }}
+affinity: {{- toYaml $affinity | nindent 2 }}
 {{- if $server.topologySpreadConstraints }}
 topologySpreadConstraints: {{- include "coffer.yaml" (list . $server.topologySpreadConstraints) | nindent 2 }}
 {{- else }}

@@ -6,17 +6,19 @@
 {{- mulf (trimSuffix $unit $text) (get $units $unit | default 1) | int64 }}
 {{- end }}
 
-{{/* Whether the pods have no data volume. Not Vault's `enabled`: releases that set it to false have volumes to keep. */}}
-{{- define "coffer.isEphemeral" -}}
-{{- $choice := toString (.Values.server.dataStorage.ephemeral | default false) }}
-{{- if eq $choice "true" }}
-{{- $code := regexReplaceAll `("(?:\\.|[^"\\\n])*")|(?:#|//).*|/\*(?s:.*?)\*/` (.Values.server.ha.raft.config | default "" | lower) "${1}" }}
+{{- define "coffer.hasExternalStorage" -}}
+{{- $code := include "coffer.withoutComments" (.Values.server.ha.raft.config | default "" | lower) }}
 {{- $start := `\b(storage|backend)"?[\s:={\[]+"?` }}
-{{- if or (not (regexMatch $start $code)) (regexMatch (print $start `(raft|file)\b`) $code) }}
+{{- if and (regexMatch $start $code) (not (regexMatch (print $start `(raft|file)\b`) $code)) }}true{{ end }}
+{{- end }}
+
+{{/* Whether the pods have no data volume. */}}
+{{- define "coffer.isEphemeral" -}}
+{{- if eq (toString .Values.server.dataStorage.ephemeral) "true" }}
+{{- if not (include "coffer.hasExternalStorage" .) }}
 {{- fail "server.dataStorage.ephemeral requires external storage in server.ha.raft.config: Raft and file storage would lose their data with the pods" }}
 {{- end -}}
 true
-{{- else if ne $choice "false" }}{{ fail "server.dataStorage.ephemeral must be true or false" }}
 {{- end }}
 {{- end }}
 
@@ -26,7 +28,7 @@ true
 {{- $claims := dict }}
 {{- if not (include "coffer.isEphemeral" .) }}{{ $_ := set $claims "data" "dataStorage" }}{{ end }}
 {{- if $server.auditStorage.enabled }}{{ $_ := set $claims "audit" "auditStorage" }}{{ end }}
-{{- if $server.snapshotStorage.enabled }}{{ $_ := set $claims "snapshots" "snapshotStorage" }}{{ end }}
+{{- if include "coffer.hasSnapshotVolume" . }}{{ $_ := set $claims "snapshots" "snapshotStorage" }}{{ end }}
 {{- toJson $claims }}
 {{- end }}
 

@@ -23,6 +23,8 @@ spec:
       path: /metrics
       interval: {{ $telemetry.serviceMonitor.interval }}
       scrapeTimeout: {{ $telemetry.serviceMonitor.scrapeTimeout }}
+      # A pod's address changes with each restart, so alerts and panels show its name.
+      relabelings: [{ action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance }]
       scheme: {{ include "coffer.scheme" . }}
       {{- if eq (include "coffer.scheme" .) "https" }}
       tlsConfig:
@@ -57,10 +59,10 @@ data:
 {{- end }}
 {{- if $telemetry.dashboard.enabled }}
 {{- $dashboard := .Files.Get "files/dashboard.json" | fromJson }}
-{{- range $dashboard.panels }}
-{{- range .targets }}{{ $_ := set . "expr" (include "coffer.scopedQueries" (list $ .expr)) }}{{ end }}
-{{- end }}
 {{- if $telemetry.serviceMonitor.enabled }}
+{{- range $dashboard.templating.list }}
+{{- if has .name (list "cluster" "namespace") }}{{ $_ := set . "query" (printf "label_values(up{%s}, %s)" (include "coffer.job" $) (.name | replace "cluster" "job")) }}{{ end }}
+{{- end }}
 {{- /* Grafana keeps one dashboard per UID and title. */}}
 {{- $release := printf "%s/%s" .Release.Namespace $name }}
 {{- $_ := set $dashboard "uid" (printf "coffer-%s" (sha256sum $release | trunc 12)) }}

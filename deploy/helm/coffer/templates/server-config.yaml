@@ -7,8 +7,8 @@
 {{- if and .Values.server.ha.raft.config .Values.server.seal.disabled }}
 {{- fail "server.ha.raft.config replaces the configuration that server.seal.disabled changes: set disabled = true in its seal stanza" }}
 {{- end }}
-{{- if and .Values.server.ha.raft.config (or $transit.address .Values.server.snapshotStorage.enabled) }}
-{{- fail "server.ha.raft.config replaces the configuration that server.seal.transit and server.snapshotStorage need" }}
+{{- if and .Values.server.ha.raft.config $transit.address }}
+{{- fail "server.ha.raft.config replaces the configuration that server.seal.transit needs" }}
 {{- end }}
 {{- if and (not $initialize.enabled) (or $initialize.unsealPeer $initialize.requests $initialize.recovery.pgpKeys) }}
 {{- fail "server.initialize.unsealPeer, requests and recovery require server.initialize.enabled" }}
@@ -54,11 +54,12 @@ metadata:
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
   annotations:
-    coffer/admission-policy: {{ include "coffer.hasAdmissionPolicy" . | default "false" | quote }}
+    {{- range $key, $choice := .Choices }}
+    coffer/{{ $key }}: {{ quote $choice }}
+    {{- end }}
+{{- if (include "coffer.generatedSecrets" . | fromYaml).tls }}
 data:
-  canary: {{ $name }}-{{ sub (max 1 (int .Values.server.ha.replicas)) 1 }}
-  {{- if (include "coffer.generatedSecrets" . | fromYaml).tls }}
   # Argo CD does not compare hooks, so a new name must also change another object.
   certificateNames: {{ include "coffer.dnsNames" . | fromYamlArray | join "," | quote }}
-  {{- end }}
+{{- end }}
 {{- end }}

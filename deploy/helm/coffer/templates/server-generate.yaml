@@ -97,15 +97,12 @@ spec: {{- $spec }}
             - -{{ $flag }}={{ $secret }}
             {{- end }}
             {{- if $wanted.tls }}
+            - -ca={{ $name }}-tls-ca
             {{- range include "coffer.dnsNames" . | fromYamlArray }}
             - {{ printf "-dns-name=%s" . | quote }}
             {{- end }}
             {{- end }}
             - {{ .Release.Namespace | quote }}
-          {{- if $wanted.tls }}
-          # Not a flag, which the image of 0.2.0 would reject.
-          env: [{ name: COFFER_CA_SECRET, value: {{ $name }}-tls-ca }]
-          {{- end }}
           securityContext: {{- include "coffer.containerSecurity" . | nindent 12 }}
           resources: {{- toYaml .Values.server.generateSecrets.resources | nindent 12 }}
         {{- end }}

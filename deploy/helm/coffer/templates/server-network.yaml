@@ -1,3 +1,4 @@
+{{- include "coffer.addDefaults" . }}
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
 {{- $scheme := include "coffer.scheme" . }}
@@ -20,7 +21,13 @@ spec:
     - { name: https-internal, port: 8201 }
     - { name: https-peers, port: 8202 }
     - { name: metrics, port: 8210 }
+{{- $route := .Values.server.gateway.tlsRoute }}
+{{- if and (not $service.active.enabled) (or (and $route.enabled $route.activeService) (and .Values.server.ingress.enabled .Values.server.ingress.activeService)) }}
+{{- fail "activeService in server.ingress or server.gateway.tlsRoute requires server.service.active.enabled" }}
+{{- end }}
 {{- range $suffix, $active := dict "" "" "-active" "true" "-standby" "false" }}
+{{- $own := get $service (trimPrefix "-" $suffix) | default (dict "enabled" true) }}
+{{- if not $own.enabled }}{{ continue }}{{ end }}
 ---
 apiVersion: v1
 kind: Service
@@ -28,7 +35,11 @@ metadata:
   name: {{ $name }}{{ $suffix }}
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list $ "server") | nindent 4 }}
-  {{- with $.Values.server.service.annotations }}
+  {{- $annotations := dict }}
+  {{- range compact (list $service.annotations $own.annotations) }}
+  {{- $annotations = mergeOverwrite $annotations (include "coffer.yaml" (list $ .) | fromYaml) }}
+  {{- end }}
+  {{- with $annotations }}
   annotations: {{- include "coffer.texts" (list $ .) | nindent 4 }}
   {{- end }}
 spec:
@@ -51,6 +62,9 @@ spec:
       {{- if and $.Values.server.service.nodePort (not $suffix) }}
       nodePort: {{ int $.Values.server.service.nodePort }}
       {{- end }}
+    {{- range $service.extraPorts }}
+    - {{ toJson (ternary . (omit . "nodePort") (empty $suffix)) }}
+    {{- end }}
 {{- end }}
 {{- $ui := .Values.ui }}
 {{- if eq (toString $ui.enabled) "true" }}
@@ -66,16 +80,13 @@ metadata:
   {{- end }}
 spec:
   type: {{ $ui.serviceType }}
-  {{- include "coffer.serviceRouting" (dict "type" $ui.serviceType "externalTrafficPolicy" $ui.externalTrafficPolicy "ipFamilyPolicy" $ui.serviceIPFamilyPolicy "ipFamilies" $ui.serviceIPFamilies) }}
+  {{- include "coffer.serviceRouting" (dict "type" $ui.serviceType "externalTrafficPolicy" $ui.externalTrafficPolicy "ipFamilyPolicy" $ui.serviceIPFamilyPolicy "ipFamilies" $ui.serviceIPFamilies "loadBalancerSourceRanges" $ui.loadBalancerSourceRanges) }}
   # Operators unseal through this Service.
   publishNotReadyAddresses: {{ $ui.publishNotReadyAddresses }}
   selector: {{- $selector | nindent 4 }}
     {{- if $ui.activeVaultPodOnly }}
     vault-active: "true"
     {{- end }}
-  {{- with $ui.loadBalancerSourceRanges }}
-  loadBalancerSourceRanges: {{- toYaml . | nindent 4 }}
-  {{- end }}
   ports:
     - name: {{ $scheme }}
       port: {{ int $ui.externalPort }}
@@ -149,7 +160,11 @@ spec:
     {{- with .Values.server.networkPolicy.ingress }}
     {{- toYaml . | nindent 4 }}
     {{- else }}
-    - ports: [{ port: 8200 }]
+    - ports:
+        - { port: 8200 }
+        {{- range $service.extraPorts }}
+        - {{ dict "port" (.targetPort | default .port) "protocol" (.protocol | default "TCP") | toJson }}
+        {{- end }}
     {{- end }}
     - from:
         - podSelector:
@@ -166,6 +181,10 @@ spec:
 {{- define "coffer.serviceRouting" -}}
 {{- if and .externalTrafficPolicy (has .type (list "NodePort" "LoadBalancer")) }}
   externalTrafficPolicy: {{ .externalTrafficPolicy }}
+{{- end }}
+{{- if .loadBalancerSourceRanges }}
+{{- if ne .type "LoadBalancer" }}{{ fail (printf "loadBalancerSourceRanges cannot restrict a Service of type %s: use the type LoadBalancer, or server.networkPolicy" .type) }}{{ end }}
+  loadBalancerSourceRanges: {{ toJson .loadBalancerSourceRanges }}
 {{- end }}
 {{- with .ipFamilyPolicy }}
   ipFamilyPolicy: {{ . }}

@@ -61,7 +61,8 @@ metadata:
 automountServiceAccountToken: false
 {{- end }}
 {{- $reviewer := .Values.server.authDelegator }}
-{{- range $resource, $isGranted := dict "namespaces" $reviewer.readNamespaces "serviceaccounts" $reviewer.readServiceAccounts }}
+{{- $readsAccounts := ternary $reviewer.enabled $reviewer.readServiceAccounts (eq (toString $reviewer.readServiceAccounts) "-") }}
+{{- range $resource, $isGranted := dict "namespaces" $reviewer.readNamespaces "serviceaccounts" $readsAccounts }}
 {{- if $isGranted }}
 {{- $role := printf "%s-%s-%s" $.Release.Namespace $name $resource }}
 ---

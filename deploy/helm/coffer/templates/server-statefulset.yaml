@@ -2,12 +2,14 @@
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
 {{- $server := .Values.server }}
+{{- include "coffer.requireSameSeal" . }}
 {{- include "coffer.requireSameVolumes" . }}
 {{- $pod := include "coffer.serverPod" . }}
 {{- $strategy := include "coffer.updateStrategy" . }}
 {{- /* With the strategy, because a return to RollingUpdate also starts a rollout. */}}
 {{- $checksum := sha256sum (print $strategy $pod) }}
 {{- $isGuarded := ne (toString $server.quorumGuard.enabled) "false" }}
+{{- if $isGuarded }}{{ include "coffer.requireNoOverride" . }}{{ end }}
 {{- if and $isGuarded (eq $strategy "RollingUpdate") }}{{ include "coffer.requireQuorum" (list . $checksum) }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet

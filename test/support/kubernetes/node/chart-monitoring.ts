@@ -101,15 +101,16 @@ export async function checkMonitoring(run: Run, admin: HttpClient, directory: st
     );
     await untilFiring("without a snapshot schedule", ["CofferNoSnapshots", "CofferQuorumAtRisk"]);
     const { panels } = parse(manifests.find(({ kind }) => kind === "ConfigMap").data["coffer.json"]);
-    for (const { title, targets } of panels.filter(({ type }: Manifest) => type === "stat"))
-      console.log(`  ${title}: ${(await query(targets[0].expr))[0].value[1]}`);
+    for (const { title, targets } of panels.filter(({ type }: Manifest) => type === "stat")) {
+      const text = targets[0].expr.replace("$cluster", "vault-internal").replace("$namespace", "vault");
+      console.log(`  ${title}: ${(await query(text))[0].value[1]}`);
+    }
     await run(`kubectl -n vault scale statefulset/peer --replicas=0
 kubectl -n vault wait --for=delete pod/peer-0 --timeout=60s
 kubectl -n vault delete pod $(kubectl -n vault get pods -l vault-active=false,app.kubernetes.io/instance=vault -o jsonpath='{.items[0].metadata.name}')`);
     await untilFiring("with the peer down and a sealed pod", [
       "CofferFailing",
       "CofferNoSnapshots",
-      "CofferNoSpareMember",
       "CofferQuorumAtRisk",
       "CofferSealUnusable",
       "CofferSealed",

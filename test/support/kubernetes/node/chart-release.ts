@@ -26,7 +26,7 @@ export function eventually<T>(what: string, look: () => Promise<T | undefined>):
 
 /** Several such releases fit on a small node. */
 export const SMALL =
-  "injector.enabled=false,server.resources.requests.cpu=10m,server.resources.requests.memory=64Mi";
+  "injector.enabled=false,server.spread=preferred,server.resources.requests.cpu=10m,server.resources.requests.memory=64Mi";
 
 interface ServerPod {
   readonly metadata: { readonly name: string };

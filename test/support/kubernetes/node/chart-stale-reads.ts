@@ -8,6 +8,7 @@ const release = new ChartRelease("outage");
 
 export async function readWithoutQuorum(): Promise<void> {
   const server = {
+    spread: "preferred",
     seal: { static: true },
     initialize: { enabled: true },
     extraConfig: `stale_reads = "${LIMIT_SECONDS}s"`,

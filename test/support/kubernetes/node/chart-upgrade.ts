@@ -7,23 +7,27 @@ import { ChartRelease, run } from "./chart-release.ts";
 /** The injector's Deployment is upgraded too, but must not handle the pods of other stages. */
 const VALUES = [
   "server.seal.static=true,server.initialize.enabled=true,server.auditStorage.enabled=true",
-  "server.resources.requests.cpu=100m,injector.replicas=0,image.tag=released",
-  // Vault's value, which must not remove the volumes.
-  "server.dataStorage.enabled=false",
+  "server.resources.requests.cpu=100m,injector.replicas=0",
 ].join();
 
 /** @param source of the previous version */
 export async function upgradeReleased(source: string): Promise<void> {
   await run(
-    `helm install vault deploy/helm/coffer -n released --create-namespace --wait --set ${VALUES}`,
+    `helm install vault deploy/helm/coffer -n released --create-namespace --wait --set ${VALUES},image.tag=released`,
     source,
   );
   const release = new ChartRelease("released");
   const images = () =>
     release.kubectl("get pods -l component=server -o jsonpath='{.items[*].spec.containers[0].image}'");
   const [formerCa, formerImages] = [await release.tlsFile("ca"), await images()];
-  await release.operate("the upgrade from the previous version", async () => {
-    await release.upgrade("--set image.tag=");
+  const volumes = () => release.kubectl("get pvc -o jsonpath={..uid}");
+  const formerVolumes = await volumes();
+  const upgrade = "upgrade vault deploy/helm/coffer";
+  await assert.rejects(release.helm(upgrade), /would remove the static seal/);
+  const reused = await release.upgrade("--dry-run=server --set image.tag=");
+  assert.doesNotMatch(reused, /requiredDuringScheduling|snapshot_folder/);
+  await release.operate("the upgrade from the previous version, with the new defaults", async () => {
+    await release.helm(`${upgrade} --set ${VALUES}`);
     await release.rolledOut();
   });
   assert.deepEqual((await images()).split(" "), Array(3).fill(`coffer:${COFFER_VERSION}`));
@@ -36,8 +40,9 @@ export async function upgradeReleased(source: string): Promise<void> {
   assert.ok(logs.split("\n").length > 1, logs);
   await release.operate("the rollback", async () => {
     await run("helm rollback vault 1 -n released");
-    await release.rolledOut();
+    await release.restored();
   });
   assert.equal(await images(), formerImages);
+  assert.equal(await volumes(), formerVolumes);
   await run("helm uninstall vault -n released --wait\nkubectl delete namespace released");
 }

@@ -25,7 +25,7 @@ export class RepeatedStarts {
   async install(): Promise<void> {
     const paths = await this.#shell.run(`
 helm install vault deploy/helm/coffer -n starts --create-namespace --wait --set injector.enabled=false \\
-  --set server.seal.static=true,server.initialize.enabled=true,server.resources.requests.cpu=100m >&2
+  --set server.spread=preferred,server.seal.static=true,server.initialize.enabled=true,server.resources.requests.cpu=100m >&2
 for ordinal in ${ORDINALS.join(" ")}; do
   kubectl get pv "$(${KUBECTL} get pvc data-vault-$ordinal -o jsonpath={.spec.volumeName})" -o jsonpath="$NODE_ROOT{.spec.local.path} "
 done`);
