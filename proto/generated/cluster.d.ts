@@ -1786,6 +1786,213 @@ export namespace coffer {
                 /** Shape of a StateEnd. */
                 type $Shape = coffer.cluster.v1.StateEnd.$Properties;
             }
+
+            /**
+             * Properties of a SnapshotRequest.
+             * @deprecated Use coffer.cluster.v1.SnapshotRequest.$Properties instead.
+             */
+            interface ISnapshotRequest extends coffer.cluster.v1.SnapshotRequest.$Properties {
+            }
+
+            /** Represents a SnapshotRequest. */
+            class SnapshotRequest {
+
+                /**
+                 * Constructs a new SnapshotRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.cluster.v1.SnapshotRequest.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** SnapshotRequest schedule. */
+                schedule: string;
+
+                /** SnapshotRequest url. */
+                url: string;
+
+                /**
+                 * Creates a new SnapshotRequest instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns SnapshotRequest instance
+                 */
+                static create(properties: coffer.cluster.v1.SnapshotRequest.$Shape): coffer.cluster.v1.SnapshotRequest & coffer.cluster.v1.SnapshotRequest.$Shape;
+                static create(properties?: coffer.cluster.v1.SnapshotRequest.$Properties): coffer.cluster.v1.SnapshotRequest;
+
+                /**
+                 * Encodes the specified SnapshotRequest message. Does not implicitly {@link coffer.cluster.v1.SnapshotRequest.verify|verify} messages.
+                 * @param message SnapshotRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.cluster.v1.SnapshotRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SnapshotRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.cluster.v1.SnapshotRequest & coffer.cluster.v1.SnapshotRequest.$Shape} SnapshotRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.cluster.v1.SnapshotRequest & coffer.cluster.v1.SnapshotRequest.$Shape;
+            }
+
+            namespace SnapshotRequest {
+
+                /** Properties of a SnapshotRequest. */
+                interface $Properties {
+
+                    /** SnapshotRequest schedule */
+                    schedule?: string;
+
+                    /** SnapshotRequest url */
+                    url?: string;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a SnapshotRequest. */
+                type $Shape = coffer.cluster.v1.SnapshotRequest.$Properties;
+            }
+
+            /**
+             * Properties of a SnapshotFile.
+             * @deprecated Use coffer.cluster.v1.SnapshotFile.$Properties instead.
+             */
+            interface ISnapshotFile extends coffer.cluster.v1.SnapshotFile.$Properties {
+            }
+
+            /** Represents a SnapshotFile. */
+            class SnapshotFile {
+
+                /**
+                 * Constructs a new SnapshotFile.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.cluster.v1.SnapshotFile.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** SnapshotFile url. */
+                url: string;
+
+                /** SnapshotFile takenMs. */
+                takenMs: number;
+
+                /**
+                 * Creates a new SnapshotFile instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns SnapshotFile instance
+                 */
+                static create(properties: coffer.cluster.v1.SnapshotFile.$Shape): coffer.cluster.v1.SnapshotFile & coffer.cluster.v1.SnapshotFile.$Shape;
+                static create(properties?: coffer.cluster.v1.SnapshotFile.$Properties): coffer.cluster.v1.SnapshotFile;
+
+                /**
+                 * Encodes the specified SnapshotFile message. Does not implicitly {@link coffer.cluster.v1.SnapshotFile.verify|verify} messages.
+                 * @param message SnapshotFile message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.cluster.v1.SnapshotFile.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SnapshotFile message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.cluster.v1.SnapshotFile & coffer.cluster.v1.SnapshotFile.$Shape} SnapshotFile
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.cluster.v1.SnapshotFile & coffer.cluster.v1.SnapshotFile.$Shape;
+            }
+
+            namespace SnapshotFile {
+
+                /** Properties of a SnapshotFile. */
+                interface $Properties {
+
+                    /** SnapshotFile url */
+                    url?: string;
+
+                    /** SnapshotFile takenMs */
+                    takenMs?: number;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a SnapshotFile. */
+                type $Shape = coffer.cluster.v1.SnapshotFile.$Properties;
+            }
+
+            /**
+             * Properties of a SnapshotPart.
+             * @deprecated Use coffer.cluster.v1.SnapshotPart.$Properties instead.
+             */
+            interface ISnapshotPart extends coffer.cluster.v1.SnapshotPart.$Properties {
+            }
+
+            /** Represents a SnapshotPart. */
+            class SnapshotPart {
+
+                /**
+                 * Constructs a new SnapshotPart.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.cluster.v1.SnapshotPart.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** SnapshotPart bytes. */
+                bytes: Uint8Array;
+
+                /**
+                 * Creates a new SnapshotPart instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns SnapshotPart instance
+                 */
+                static create(properties: coffer.cluster.v1.SnapshotPart.$Shape): coffer.cluster.v1.SnapshotPart & coffer.cluster.v1.SnapshotPart.$Shape;
+                static create(properties?: coffer.cluster.v1.SnapshotPart.$Properties): coffer.cluster.v1.SnapshotPart;
+
+                /**
+                 * Encodes the specified SnapshotPart message. Does not implicitly {@link coffer.cluster.v1.SnapshotPart.verify|verify} messages.
+                 * @param message SnapshotPart message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.cluster.v1.SnapshotPart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SnapshotPart message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.cluster.v1.SnapshotPart & coffer.cluster.v1.SnapshotPart.$Shape} SnapshotPart
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.cluster.v1.SnapshotPart & coffer.cluster.v1.SnapshotPart.$Shape;
+            }
+
+            namespace SnapshotPart {
+
+                /** Properties of a SnapshotPart. */
+                interface $Properties {
+
+                    /** SnapshotPart bytes */
+                    bytes?: Uint8Array;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a SnapshotPart. */
+                type $Shape = coffer.cluster.v1.SnapshotPart.$Properties;
+            }
         }
     }
 }

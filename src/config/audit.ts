@@ -95,7 +95,7 @@ function readOptions(stanza: Device, block: HclBlock | undefined): ReadonlyMap<s
 }
 
 /** Options are strings; true and false may be written without quotes. */
-function optionText(value: HclValue): string {
+export function optionText(value: HclValue): string {
   return value.kind === "boolean" ? String(toFlag(value)) : toText(value);
 }
 

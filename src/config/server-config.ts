@@ -25,6 +25,7 @@ import { readNode, readOpenWithoutToken } from "./node.ts";
 import { readPlugins } from "./plugins.ts";
 import { readSeals } from "./seal.ts";
 import { readServiceRegistration } from "./service-registration.ts";
+import { readScheduleBlocks } from "./snapshot-schedules.ts";
 import { withStorageAddresses } from "./storage/storage-addresses.ts";
 import { readStorage } from "./storage.ts";
 import { readTelemetry } from "./telemetry.ts";
@@ -128,6 +129,7 @@ function readServer(root: Stanza<TopLevelKey>, isDev: boolean) {
     serviceRegistration: readServiceRegistration(root),
     userLockouts: readUserLockouts(root),
     auditDevices: readAuditDevices(root),
+    scheduleBlocks: readScheduleBlocks(root),
     log: readLog(root),
     node: readNode(root),
     /** `undefined`: no plugin may run. */

@@ -25,6 +25,10 @@ const BLOCKS = {
   service_registration: used("Block: service registration."),
   user_lockout: used("Block: user lockout after failed logins."),
   audit: used("Block: audit devices."),
+  snapshot_schedule: used(
+    "Block: a snapshot schedule, with its name as the label and the API's fields as keys. Repeatable.",
+    { secret: true },
+  ),
   ha_storage: rejected(
     "remove this block; for HA, use raft or a shared storage backend, which has its own lock",
   ),

@@ -5,8 +5,10 @@ import { join } from "node:path";
 import { after } from "node:test";
 import { serverCloudAccess } from "#apps/server/request/own-cloud-identity.ts";
 import type { LoadedSnapshot } from "#backup/loaded/loaded-record.ts";
+import { scheduledSnapshots } from "#backup/schedule/open-storage.ts";
 import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
 import { type SchedulesOptions, SnapshotSchedules } from "#backup/schedule/snapshot-schedules.ts";
+import type { SnapshotFiles } from "#cluster/state-transfer/snapshot-files.ts";
 import { NO_AUDIT } from "#core/model/audit-log.ts";
 import { systemEngine } from "#core/router/node-routes.ts";
 import { readArchive } from "#storage/snapshot/read-archive.ts";
@@ -73,6 +75,15 @@ function leader(core: TestCore, dataDirectory: string, options: LeaderOptions) {
     },
   };
   const failed: string[] = [];
+  const scheduled = scheduledSnapshots(
+    dataDirectory,
+    serverCloudAccess(cloudContext(() => core.clock.wallMs())),
+  );
+  const own: SnapshotFiles = {
+    list: async (name) =>
+      (await core.thread.transactor.run((transaction) => scheduled.list({ transaction }, name))).result,
+    open: () => inChunks(archive),
+  };
   const schedules = new SnapshotSchedules({
     thread: {
       store: core.store,
@@ -99,10 +110,11 @@ function leader(core: TestCore, dataDirectory: string, options: LeaderOptions) {
     probeSeal: async () => undefined,
     loaded,
     audit: NO_AUDIT,
+    places: { self: "one", nodes: () => ["one"], filesOf: () => own },
     nodeId: "one",
     lineageId: () => "production",
     ...options,
   });
   const look = (signal = new AbortController().signal) => core.node.turns.during(schedules.takeDue(signal));
-  return { look, failed, loads, schedules };
+  return { look, failed, loads, schedules, own };
 }

@@ -25,10 +25,12 @@ const COMPARISON = {
   after: text("The `next` of an incomplete comparison, to continue it."),
 };
 
+export type Reading = Pick<SystemReadCall, "transaction">;
+
 export interface ScheduledSnapshots {
   /** The snapshots in the storage of a schedule, newest first. */
-  list(call: SystemReadCall, name: string): Promise<readonly { url: string; takenMs: number }[]>;
-  open(call: SystemReadCall, name: string, url: string): Promise<AsyncIterable<Uint8Array>>;
+  list(call: Reading, name: string): Promise<readonly { url: string; takenMs: number }[]>;
+  open(call: Reading, name: string, url: string): Promise<AsyncIterable<Uint8Array>>;
 }
 
 export interface LoadedPathOptions {

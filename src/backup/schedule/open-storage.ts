@@ -1,6 +1,5 @@
 // Opens the storage that a schedule names, with the given credentials or as the server itself.
 
-import type { SystemReadCall } from "#core/model/system-path.ts";
 import { azureProofs } from "#integrations/clouds/azure/blob-service.ts";
 import type { CredentialSource, Granted } from "#integrations/clouds/cloud-account.ts";
 import { gcpKeySource } from "#integrations/clouds/gcp/gcp-token.ts";
@@ -12,7 +11,7 @@ import type { StoreAccount } from "#physical/cloud-access.ts";
 import { blobService } from "#physical/objects/azure-settings.ts";
 import type { ObjectCalls } from "#physical/objects/object-store.ts";
 import type { OwnCloudIdentity } from "#sdk/logical/own-cloud-identity.ts";
-import type { ScheduledSnapshots } from "../loaded/loaded-paths.ts";
+import type { Reading, ScheduledSnapshots } from "../loaded/loaded-paths.ts";
 import { type BucketDestination, bucketOf } from "./destination.ts";
 import { withDirectoryDeadline } from "./directory-deadline.ts";
 import { timeInName } from "./plan.ts";
@@ -59,7 +58,7 @@ const LOAD_HOURS = 6;
 
 /** The stored snapshots of the schedules. Both functions throw a VaultError for an unknown schedule. */
 export function scheduledSnapshots(workFolder: string, cloud: ServerCloudAccess): ScheduledSnapshots {
-  const openSchedule = async ({ transaction }: SystemReadCall, name: string) => {
+  const openSchedule = async ({ transaction }: Reading, name: string) => {
     const schedule = transaction.read(scheduleRecord, scheduleKey(name));
     if (!schedule) throwInvalid(`schedule ${name} not found`);
     const storage = await withDirectoryDeadline(schedule, () => openStorage(schedule, workFolder, cloud));

@@ -18,9 +18,11 @@ import { withDirectoryDeadline } from "./directory-deadline.ts";
 import { prunePath } from "./prune-path.ts";
 import {
   COMMON_FIELDS,
+  type DeclaredSchedules,
   FILE_PREFIX,
   MAX_RETAINED,
   MAX_SCHEDULES,
+  madeDue,
   type NamedSchedule,
   NO_STATUS,
   SCHEDULES,
@@ -68,6 +70,7 @@ const statusPath = (loaded: Loaded) =>
             last_snapshot_start: timeOf(kept.startedMs),
             last_snapshot_end: timeOf(kept.endedMs),
             last_snapshot_url: kept.url,
+            last_snapshot_node: kept.node ?? "",
             last_snapshot_bytes: kept.bytes,
             last_snapshot_warning: kept.warning,
             last_snapshot_error: error,
@@ -96,7 +99,11 @@ function loadedBy(loaded: Loaded, name: string): JsonObject | undefined {
   };
 }
 
-export function schedulePaths(dataDirectory: string, loaded: Loaded): AnyPath<unknown>[] {
+export function schedulePaths(
+  dataDirectory: string,
+  loaded: Loaded,
+  declared: DeclaredSchedules = new Map(),
+): AnyPath<unknown>[] {
   return [
     systemPath({
       pattern: "storage/raft/snapshot-auto/config",
@@ -116,9 +123,13 @@ export function schedulePaths(dataDirectory: string, loaded: Loaded): AnyPath<un
         "The active node writes each snapshot to a directory or a bucket, verifies it, and deletes the schedule's old snapshots. A write replaces all settings and takes a snapshot immediately.",
       operations: {
         read: systemReads(({ fields, transaction }) => show(transaction.read(scheduleRecord, keyOf(fields)))),
-        update: systemWrites((call) => save(call, dataDirectory)),
+        update: systemWrites((call) => {
+          requireUndeclared(call.fields, declared);
+          return save(call, dataDirectory);
+        }),
         delete: systemWrites(
           ({ fields, transaction }) => {
+            requireUndeclared(fields, declared);
             transaction.delete(keyOf(fields));
             const key = statusKey(fields.name ?? "");
             const { failedUploadsMs = [] } = transaction.read(statusRecord, key) ?? {};
@@ -134,6 +145,13 @@ export function schedulePaths(dataDirectory: string, loaded: Loaded): AnyPath<un
     statusPath(loaded),
     prunePath,
   ];
+}
+
+function requireUndeclared({ name = "" }: { readonly name?: string }, declared: DeclaredSchedules): void {
+  if (declared.has(name))
+    throwInvalid(
+      `the server's configuration declares the schedule ${name}: change or remove its snapshot_schedule block`,
+    );
 }
 
 function keyOf({ name = "" }: { readonly name?: string }): string {
@@ -179,9 +197,7 @@ async function save(call: WriteCall, dataDirectory: string): Promise<undefined> 
   await requireOwnLocation(call, { name, schedule }, stored);
   transaction.write(scheduleRecord, scheduleKey(name), schedule);
   const status = transaction.read(statusRecord, statusKey(name)) ?? NO_STATUS;
-  // The integrity check reports a first snapshot that is overdue.
-  const dueMs = status.kept.url === "" ? transaction.nowMs : 0;
-  transaction.write(statusRecord, statusKey(name), { ...status, dueMs });
+  transaction.write(statusRecord, statusKey(name), madeDue(status, transaction.nowMs));
 }
 
 /** Settings that decide where a secret is sent, or whose it is. Region and bucket can be part of the host. */
@@ -235,7 +251,8 @@ function otherSchedule({ requests }: WriteCall, name: string): string {
   return requests.check({ operation: "read", path }) ? `the schedule ${name}` : "another schedule";
 }
 
-function scheduleOf(fields: FieldValues<typeof FIELDS>): Schedule {
+/** @throws VaultError that names the field */
+export function scheduleOf(fields: FieldValues<typeof FIELDS>): Schedule {
   const { interval = 0, retain = 1, max_age = 0, path_prefix = "", file_prefix = FILE_PREFIX } = fields;
   const type = STORAGE_TYPES.find((known) => known === fields.storage_type);
   if (!type) throwInvalid(`storage_type: expected one of ${STORAGE_TYPES.join(", ")}`);

@@ -120,7 +120,18 @@ export interface ScheduleStatus {
   readonly sealReplacedMs?: number | undefined;
   /** The root key as the seal had wrapped it at the latest attempt, in base64. */
   readonly wrappedRootKey?: string | undefined;
+  /** The last snapshot that was found missing, and the log time at which its replacement became due. */
+  readonly missing?: { readonly url: string; readonly replaceMs: number };
   readonly dueMs: number;
+}
+
+export function isMissing({ missing, kept }: ScheduleStatus): boolean {
+  return missing?.url === kept.url;
+}
+
+/** A first snapshot is due now rather than always, so that it can be reported as overdue. */
+export function madeDue(status: ScheduleStatus, nowMs: number): ScheduleStatus {
+  return { ...status, dueMs: status.kept.url === "" ? nowMs : 0 };
 }
 
 export const NO_STATUS: ScheduleStatus = {
@@ -139,6 +150,9 @@ export interface NamedSchedule {
   /** Of the stored schedule. Every write changes it, also one with the same settings. */
   readonly version: number;
 }
+
+/** The schedules of the configuration, by name. */
+export type DeclaredSchedules = ReadonlyMap<string, Schedule>;
 
 const DAY_SECONDS = 86_400;
 

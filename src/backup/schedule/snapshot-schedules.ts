@@ -9,24 +9,22 @@ import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
-import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { Request } from "#sdk/logical/request.ts";
 import { closeAfter } from "#storage/snapshot/read-archive.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
+import { auditRun } from "./audit-run.ts";
 import { problemOfNewest } from "./check-newest.ts";
+import type { SnapshotPlaces } from "./cluster-snapshots.ts";
+import { storeConfigured } from "./declared-schedules.ts";
 import { withSeries } from "./earlier-series.ts";
+import { MissingSnapshots } from "./missing-snapshots.ts";
 import type { ServerCloudAccess } from "./open-storage.ts";
 import { checkLimitMs, dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
 import { applyRetention, messageOf, type Retained, type Run, usedBytes } from "./retention.ts";
 import {
-  BEGUN_KEY,
-  begunRecord,
-  firstSchedule,
+  type DeclaredSchedules,
   MAX_RETAINED,
+  MAX_SCHEDULES,
   type NamedSchedule,
-  NO_STATUS,
   type ScheduleStatus,
   scheduleKey,
   scheduleRecord,
@@ -56,6 +54,8 @@ export interface SchedulesOptions {
   readonly dataDirectory: string;
   /** Configured for the first schedule. */
   readonly snapshotFolder?: string | undefined;
+  readonly declaredSchedules?: DeclaredSchedules;
+  readonly places: SnapshotPlaces;
   readonly cloud: ServerCloudAccess;
   readonly probeSeal: SealProbe;
   readonly meter: ScheduleMeter;
@@ -88,10 +88,12 @@ export class SnapshotSchedules {
   readonly #options: SchedulesOptions;
   readonly #access: StorageAccess;
   readonly #sealChanges: SealChanges;
+  readonly #missing: MissingSnapshots;
 
   constructor(options: SchedulesOptions) {
     this.#options = options;
     this.#sealChanges = new SealChanges(options.thread.store, options.probeSeal);
+    this.#missing = new MissingSnapshots(options.thread, options.places);
     this.#access = new StorageAccess({ ...options, timeout: (ms) => this.#timeout(ms) });
     this.task = new PeriodicLeaderTask({
       ...options,
@@ -99,8 +101,9 @@ export class SnapshotSchedules {
       name: "taking scheduled snapshots",
       everyMs: LOOK_MS,
       work: async (isFirst, signal) => {
-        if (isFirst) await this.begin();
+        await this.begin(isFirst);
         await this.takeDue(signal);
+        if (!signal.aborted) await this.noteMissing();
       },
     });
     this.metricsTask = new PeriodicLeaderTask({
@@ -116,18 +119,18 @@ export class SnapshotSchedules {
     });
   }
 
-  /** Creates the default schedule, once per cluster. */
-  async begin(): Promise<void> {
-    const { thread, snapshotFolder } = this.#options;
-    if (snapshotFolder === undefined) return;
-    await thread.transactor.run((transaction) => {
-      if (transaction.has(BEGUN_KEY)) return;
-      transaction.write(begunRecord, BEGUN_KEY, {});
-      if (transaction.has(scheduleKey("daily"))) return;
-      transaction.write(scheduleRecord, scheduleKey("daily"), firstSchedule(snapshotFolder));
-      const status = transaction.read(statusRecord, statusKey("daily")) ?? NO_STATUS;
-      transaction.write(statusRecord, statusKey("daily"), { ...status, dueMs: transaction.nowMs });
-    });
+  /** Stores the schedules of this node's configuration. */
+  async begin(isFirst = true): Promise<void> {
+    const { thread, snapshotFolder, declaredSchedules = new Map(), logger } = this.#options;
+    const { result: excess } = await thread.transactor.run((transaction) =>
+      storeConfigured(transaction, snapshotFolder, declaredSchedules),
+    );
+    for (const name of isFirst ? excess : [])
+      logger.error(`a snapshot_schedule block exceeds the limit of ${MAX_SCHEDULES} schedules`, { name });
+  }
+
+  async noteMissing(): Promise<void> {
+    await this.#missing.check(await this.#all());
   }
 
   /** Runs schedules sequentially, since each reads the whole state. */
@@ -368,25 +371,4 @@ export class SnapshotSchedules {
       transaction.write(statusRecord, statusKey(one.name), { ...status, dueMs });
     });
   }
-}
-
-/**
- * No client requested the run, but it is audited because it copies all data out of the cluster.
- * @throws VaultError if no audit device accepted the entry
- */
-async function auditRun(audit: AuditLog, name: string, { url, error }: ScheduleStatus): Promise<void> {
-  if (!audit.isEnabled) return;
-  const request: Request = {
-    id: randomUuid(),
-    operation: "update",
-    path: `sys/storage/raft/snapshot-auto/run/${name}`,
-    namespace: ROOT_NAMESPACE,
-    parameters: new Map([["url", url]]),
-    token: undefined,
-    connection: { remoteAddress: "", remotePort: 0 },
-    headers: { get: () => undefined, names: () => [] },
-  };
-  const caller = { token: undefined, policies: [], remainingUses: undefined, carriesKeys: false };
-  const subject = { request, operation: request.operation, mount: undefined, ...caller };
-  await audit.response(subject, error === "" ? {} : { error: new VaultError("upstream_failed", error) });
 }

@@ -1,7 +1,7 @@
 // Receives a whole state from a member into a separate store, and verifies its hash before it is used.
 import { type DialOptions, type DialTarget, dialPinned } from "#cluster/membership/network/pinned-dial.ts";
+import { messagesOf } from "#cluster/membership/network/streamed-call.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
-import { GRPC_OK, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
 import type { StateWrite } from "#storage/state/applied-state.ts";
 import {
   decodePart,
@@ -52,59 +52,14 @@ export async function pullState(options: StatePullOptions): Promise<Snapshot> {
 
 async function* partsOf(options: StatePullOptions): AsyncIterable<ReceivedPart> {
   const { target, question, dial, signal, connect = dialPinned, slackMs = 0 } = options;
-  const socket = await connect(target, dial);
-  const parts: ReceivedPart[] = [];
-  let failure: Error | undefined;
-  let isOver = false;
-  let wake: () => void = () => {};
-  const session = new GrpcSession({ socket, maxMessageBytes: MAX_PART_BYTES, onClose: () => over() });
-  const over = (error?: Error): void => {
-    failure ??= error;
-    isOver = true;
-    wake();
-    session.destroy();
-  };
-  const abort = (): void => over(new StatePartError("it was canceled"));
-  signal.addEventListener("abort", abort);
-  const call = session.call(STATE_PULL_PATH, {
-    onMessage: (bytes) => {
-      try {
-        parts.push(decodePart(bytes));
-      } catch (error) {
-        over(error as Error);
-      }
-      call.pause();
-      wake();
-    },
-    onEnd: ({ code, message }) => over(code === GRPC_OK ? undefined : new StatePartError(message)),
+  const messages = messagesOf({
+    socket: await connect(target, dial),
+    path: STATE_PULL_PATH,
+    request: encodePull(question),
+    maxMessageBytes: MAX_PART_BYTES,
+    silenceMs: SILENCE_MS + slackMs,
+    signal,
+    errorOf: (reason) => new StatePartError(reason),
   });
-  call.send(encodePull(question));
-  call.end();
-  try {
-    for (;;) {
-      const part = parts.shift();
-      if (part !== undefined) yield part;
-      else if (failure !== undefined) throw failure;
-      else if (isOver) return;
-      else {
-        call.resume();
-        await woken(SILENCE_MS + slackMs, (resolve) => {
-          wake = resolve;
-        });
-      }
-    }
-  } finally {
-    signal.removeEventListener("abort", abort);
-    session.destroy();
-  }
-}
-
-function woken(timeoutMs: number, register: (resolve: () => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const late = setTimeout(() => reject(new StatePartError("the sender stopped sending")), timeoutMs);
-    register(() => {
-      clearTimeout(late);
-      resolve();
-    });
-  });
+  for await (const bytes of messages) yield decodePart(bytes);
 }

@@ -63,6 +63,31 @@ test("a standby gives the archive itself, to those whom the leader allows it: Go
   assertRejected(await follower.as("hvs.nobody").get(PATH), 403, /invalid token/);
 });
 
+test("scheduled snapshots are taken, listed and fetched through every node", async () => {
+  const schedule = { interval: "24h", storage_type: "local", retain: 2, local_max_space: 1e8 };
+  await write("sys/storage/raft/snapshot-auto/config/daily", {
+    ...schedule,
+    path_prefix: join(cluster.folder, "daily"),
+  });
+  const taken = await runCommand("operator raft snapshot take", { environment: await anyNode() });
+  const [, url = ""] = /daily: (\S+)/.exec(taken.stdout) ?? assert.fail(taken.stderr);
+  const listed = await runCommand("operator raft snapshot list -format=json", {
+    environment: await anyNode(),
+  });
+  assert.equal(JSON.parse(listed.stdout)[0].url, url);
+  // The list names one node for the file, so the two others get it from that one.
+  for (const { address } of cluster.nodes) {
+    const environment = { VAULT_ADDR: address, VAULT_TOKEN: cluster.rootToken };
+    const { stdout, stderr } = await runCommand(
+      `operator raft snapshot fetch -url=${url} ${archive}.fetched`,
+      { environment },
+    );
+    assert.match(stdout, /^Success! Saved the snapshot of \S+Z \(\w+ old\)/, stderr);
+    assert.deepEqual(readFileSync(`${archive}.fetched`), readFileSync(new URL(url)));
+  }
+  await cluster.root(await cluster.leader()).delete(`${PATH}-auto/config/daily`);
+});
+
 test("a drill tells a snapshot that can be restored from one that cannot, without the cluster", async () => {
   const { configPath } = cluster.node(0);
   const drill = (...words: string[]) => runCommand(`operator drill ${words.join(" ")} ${archive}`);

@@ -1,10 +1,11 @@
 // Checks a Helm release's configuration in a pod that lacks the servers' volumes, labels and cloud identity.
 // It must not fail for what only this pod lacks or the release has yet to create, so it opens no seal.
-import { declaredDevices } from "#apps/server/main/node-settings.ts";
+import { declaredDevices, declaredSchedules } from "#apps/server/main/node-settings.ts";
 import { ALL_STANZAS } from "#config/all-stanzas.ts";
 import { readAuditDevices } from "#config/audit.ts";
 import { nodeNetworkAddresses } from "#config/files/node-network.ts";
 import { decideConfig } from "#config/server-config.ts";
+import { readScheduleBlocks } from "#config/snapshot-schedules.ts";
 import { TOP_LEVEL } from "#config/top-level.ts";
 import { type Check, groupOf } from "#lib/base/check.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";
@@ -42,18 +43,21 @@ export function checkRelease({ files, variables }: ReleaseConfig, environment: E
     errors: errors.filter((error) => !mayBeInjected(error)),
     warnings: [...warnings, ...errors.filter(mayBeInjected)],
   });
-  return groupOf(name, errors.every(mayBeInjected) ? [parsed, auditBlocksOf(tree, environment)] : [parsed]);
+  return groupOf(name, errors.every(mayBeInjected) ? [parsed, blocksOf(tree, environment)] : [parsed]);
 }
 
 /**
- * The server reads the options of audit devices only after it has parsed the configuration. They come from
- * the tree here, because there is no parsed configuration while a webhook's setting is missing.
+ * The server checks audit devices and snapshot schedules only after it has parsed the configuration. They
+ * come from the tree here, because there is no parsed configuration while a
+ * webhook's setting is missing.
  */
-function auditBlocksOf(tree: HclObject, environment: EnvironmentVariables): Check {
-  const name = "Check Audit Blocks";
+function blocksOf(tree: HclObject, environment: EnvironmentVariables): Check {
+  const name = "Check Audit and Snapshot Blocks";
   const context = foreignContext(new ProblemList(), environment);
   try {
-    declaredDevices(readAuditDevices(new Stanza(TOP_LEVEL, { object: tree, path: "", field: "" }, context)));
+    const root = new Stanza(TOP_LEVEL, { object: tree, path: "", field: "" }, context);
+    declaredDevices(readAuditDevices(root));
+    declaredSchedules({ scheduleBlocks: readScheduleBlocks(root) });
     return { name, status: "ok" };
   } catch (error) {
     return { name, status: "fail", message: (error as Error).message };

@@ -3,7 +3,7 @@ import { existsSync, statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { inspectStore, storeSettings } from "#apps/server/consensus/open-store.ts";
 import { requireAccess } from "#apps/server/disk/data-directory.ts";
-import { auditFileProblems } from "#apps/server/main/node-settings.ts";
+import { auditFileProblems, declaredSchedules } from "#apps/server/main/node-settings.ts";
 import { openSeals } from "#apps/server/main/open-seals.ts";
 import { assertPortsFree } from "#apps/server/main/process.ts";
 import { type LoadedConfig, loadConfigHere } from "#config/load-config.ts";
@@ -85,6 +85,7 @@ export async function diagnose(options: DiagnoseOptions): Promise<Check> {
     checks.push(skip.has("listener") ? skipped("Start Listeners") : await checkListeners(config));
     checks.push(skip.has("autounseal") ? skipped("Check Seals") : await checkSeals(config));
     if (config.auditDevices.length > 0) checks.push(checkAuditDevices(config));
+    checks.push(...checkSchedules(config));
   }
   return groupOf("Coffer Diagnose", checks);
 }
@@ -134,6 +135,15 @@ function checkAuditDevices(config: ServerConfig): Check {
     return { name, status: "warn", message, advice: "Requests fail unless another audit device can write." };
   } catch (error) {
     return { name, status: "fail", message: (error as Error).message };
+  }
+}
+
+function checkSchedules(config: ServerConfig): Check[] {
+  const name = "Check Snapshot Schedules";
+  try {
+    return declaredSchedules(config).size > 0 ? [{ name, status: "ok" }] : [];
+  } catch (error) {
+    return [{ name, status: "fail", message: (error as Error).message }];
   }
 }
 

@@ -1,5 +1,8 @@
 // Derives the settings of a node from its configuration and the machine.
+import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
+import { declaredSchedule } from "#backup/schedule/declared-schedules.ts";
+import type { DeclaredSchedules } from "#backup/schedule/schedule-record.ts";
 import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import { programDirectory } from "#config/installation.ts";
 import { clusterListener } from "#config/listener.ts";
@@ -8,6 +11,7 @@ import type { DeviceRequest } from "#core/audit/device-record.ts";
 import { declaredDevice, readDeviceSettings, unknownOptions } from "#core/audit/device-settings.ts";
 import { declaredFileProblem } from "#core/audit/devices/declared-file.ts";
 import { isLoopbackHost } from "#lib/address/host-port.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { BUILD_DATE, COFFER_VERSION, VAULT_VERSION } from "#lib/base/version.ts";
@@ -137,4 +141,25 @@ export function reportAuditProblems(
     for (const name of unknownOptions(device))
       logger.warn(`audit "${device.type}" "${device.path}": option ${JSON.stringify(name)} is ignored`);
   for (const problem of auditFileProblems(config)) logger.error(problem);
+}
+
+/** Reads the files that the blocks name. @throws Error that names the block and its invalid key */
+export function declaredSchedules({
+  scheduleBlocks,
+}: Pick<ServerConfig, "scheduleBlocks">): DeclaredSchedules {
+  const resolved = (text: string): string =>
+    text.startsWith("file://") ? readFileSync(text.slice("file://".length), "utf8").trim() : text;
+  return new Map(
+    scheduleBlocks.map(({ name, values }) => {
+      try {
+        const texts = Array.from(
+          values,
+          ([key, value]) => [key, resolved(utf8Text(value.reveal()))] as const,
+        );
+        return [name, declaredSchedule(new Map(texts))];
+      } catch (error) {
+        throw new Error(`snapshot_schedule "${name}": ${(error as Error).message}`);
+      }
+    }),
+  );
 }

@@ -43,7 +43,7 @@ import { NodeJoining } from "./cluster/node-joining.ts";
 import { CrashAnnouncer } from "./crash-announcer.ts";
 import { createQuorum, mainMethods } from "./main-methods.ts";
 import { NodeSeal } from "./node-seal.ts";
-import { auditSettings, reportAuditProblems } from "./node-settings.ts";
+import { auditSettings, declaredSchedules, reportAuditProblems } from "./node-settings.ts";
 import { NodeThreads, type NodeThreadsOptions } from "./node-threads.ts";
 import type { OpenedSeals } from "./open-seals.ts";
 import { assertPortsFree } from "./process.ts";
@@ -53,7 +53,8 @@ import type { RequestThreadInput } from "./thread-data.ts";
 
 const CLEANUP_MS = 5000;
 
-export interface StartOptions extends Omit<RequestThreadInput, "identity" | "startTls"> {
+export interface StartOptions
+  extends Omit<RequestThreadInput, "identity" | "startTls" | "declaredSchedules"> {
   /** Opens the configured seals that unseal automatically. @throws when one cannot be opened */
   readonly openSeals: (logger: Logger) => Promise<OpenedSeals>;
   /** What earlier processes have left outside the storage. */
@@ -129,7 +130,7 @@ export async function startServer(
 }
 
 async function startThreads(
-  options: StartOptions & Omit<NodeThreadsOptions, "fail" | "crash">,
+  options: StartOptions & Omit<NodeThreadsOptions, "fail" | "crash" | "declaredSchedules">,
 ): Promise<Pick<OpenedState, "threads" | "fail" | "announcer"> & Pick<NodeThreadsOptions, "crash">> {
   const { settings, identity, memory } = options;
   const announcer = new CrashAnnouncer({
@@ -143,7 +144,12 @@ async function startThreads(
     const announced = announcer.announce(hasTasks);
     options.fail(reason, () => announced.then(() => threads.abandon()));
   };
-  const threads = new NodeThreads({ ...options, fail, crash });
+  const threads = new NodeThreads({
+    ...options,
+    declaredSchedules: declaredSchedules(options.config),
+    fail,
+    crash,
+  });
   return { threads, fail, crash, announcer };
 }
 

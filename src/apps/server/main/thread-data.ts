@@ -1,7 +1,8 @@
 // The data with which threads are started. It is copied. Its only secrets are the listeners' keys, and
-// those of a shared store and of `initialize` blocks.
+// those of a shared store, and of `initialize` and `snapshot_schedule` blocks.
 import { hostname } from "node:os";
 import type { MessagePort } from "node:worker_threads";
+import type { DeclaredSchedules } from "#backup/schedule/schedule-record.ts";
 import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import type { NodeRecord } from "#cluster/membership/node-file.ts";
 import type { PluginOptions } from "#config/plugins.ts";
@@ -51,6 +52,7 @@ export interface RequestThreadInput {
   memory: SharedMemory;
   identity: { readonly record: NodeRecord };
   startTls: ReadonlyMap<string, TlsOptions>;
+  declaredSchedules: DeclaredSchedules;
   /** The response of sys/config/state/sanitized. */
   configuration: JsonObject;
 }
@@ -70,7 +72,7 @@ interface ThreadPlace {
 }
 
 export function requestThreadData(
-  { settings, config, memory, identity, configuration, startTls }: RequestThreadInput,
+  { settings, config, memory, identity, configuration, startTls, declaredSchedules }: RequestThreadInput,
   thread: ThreadPlace,
 ) {
   return {
@@ -109,6 +111,7 @@ export function requestThreadData(
     dataDirectory: settings.dataDirectory,
     /** For the first schedule of snapshots. `undefined`: there is none. */
     snapshotFolder: config.node.snapshotFolder,
+    declaredSchedules,
     /** `undefined`: there is no `initialize` block. */
     declaredRequests: thread.index === 0 ? config.selfInit?.requests : undefined,
     /** `undefined`: plugins are disabled. */

@@ -181,6 +181,7 @@ function createSchedules(data: RequestThreadData, core: ThreadCore): SnapshotSch
     snapshots,
     loaded,
     audit,
+    places: core.places,
     nodeId: data.record.nodeId,
     lineageId: () => members.ids?.lineageId,
     cloud: serverCloudAccess(),

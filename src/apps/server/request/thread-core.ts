@@ -2,8 +2,10 @@
 
 import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
+import type { SnapshotPlaces } from "#backup/schedule/cluster-snapshots.ts";
 import { scheduledSnapshots } from "#backup/schedule/open-storage.ts";
 import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
+import { snapshotFilePaths } from "#backup/schedule/snapshot-file-paths.ts";
 import { SnapshotService } from "#backup/snapshot-service.ts";
 import { Failover } from "#cluster/membership/lineage/failover.ts";
 import { snapshotPaths } from "#cluster/membership/paths/snapshot-paths.ts";
@@ -15,6 +17,7 @@ import {
   createCoreResources,
   type ThreadDependencies,
 } from "#core/pipeline/core-resources.ts";
+import { isPaused } from "#core/state/pause-record.ts";
 import { LastUses } from "#core/tokens/last-uses.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -57,6 +60,7 @@ import { serverCloudAccess } from "./own-cloud-identity.ts";
 import { PluginLink } from "./plugins/plugin-link.ts";
 import { RemoteNode } from "./remote-node.ts";
 import type { AssembleOptions, ServerServices } from "./server-services.ts";
+import { snapshotPlaces } from "./snapshot-places.ts";
 
 interface SharedWorkers {
   passwords: PasswordHasher;
@@ -166,13 +170,14 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const snapshots = new SnapshotService({ data, thread, peers, verifier, membership, effectsOwner });
   const ofCluster = { node, members, membership, failover, conditions, calls };
   const own = { ...ofCluster, thread, audit, auditRules, activity, telemetry, lastUses, plugins };
-  const { parts, loaded } = withArchives(data, { snapshots, peers }, { data, ...own });
+  const { parts, loaded, places } = withArchives(data, { snapshots, peers }, { data, ...own });
   return {
     ...own,
     admission,
     slotShares,
     parts,
     loaded,
+    places,
     ...createCrashGuard({ thread, data, peers, conditions }),
     keyThreads,
     verifier,
@@ -187,10 +192,10 @@ export function createThreadCore(options: ThreadCoreOptions) {
 
 /** Adds the archive paths. Imports and loaded snapshots get separate cores. */
 function withArchives(
-  { index, dataDirectory, maxEntryBytes, record }: RequestThreadData,
+  { index, dataDirectory, maxEntryBytes, record, declaredSchedules }: RequestThreadData,
   { snapshots, peers }: { readonly snapshots: SnapshotService; readonly peers: ClusterEndpoint },
   options: Omit<AssembleOptions, "archivePaths">,
-): { readonly parts: ServerServices; readonly loaded: LoadedSnapshots } {
+): { readonly parts: ServerServices; readonly loaded: LoadedSnapshots; readonly places: SnapshotPlaces } {
   const { thread, members } = options;
   const archives = {
     thread,
@@ -221,15 +226,20 @@ function withArchives(
     live: () => parts,
   });
   const clusterId = () => members.ids?.clusterId;
+  const scheduled = scheduledSnapshots(dataDirectory, serverCloudAccess());
+  const places = snapshotPlaces(thread, peers, { self: record.nodeId, scheduled });
+  const whyStopped = () =>
+    isPaused(thread) ? "background work is paused" : parts.effectServices.effectsOwner.copyReason();
   const archivePaths = [
     ...snapshotPaths(snapshots),
-    ...schedulePaths(dataDirectory, loaded),
-    ...loadedPaths({ loaded, clusterId, scheduled: scheduledSnapshots(dataDirectory, serverCloudAccess()) }),
+    ...schedulePaths(dataDirectory, loaded, declaredSchedules),
+    ...snapshotFilePaths(places, whyStopped),
+    ...loadedPaths({ loaded, clusterId, scheduled }),
     ...importPaths(imports),
   ];
   const parts: ServerServices = assemble({ ...options, archivePaths, loadedSnapshots: loaded });
   cleanUpOnRelease(archives, parts);
-  return { parts, loaded };
+  return { parts, loaded, places };
 }
 
 function dependenciesOf(

@@ -289,8 +289,8 @@ export const CONDITIONS = {
   },
   "snapshot-failing": {
     severity: "fail",
-    meaning: "a scheduled snapshot has failed or is overdue",
-    remedy: "Fix the schedule's storage, then write the schedule again to take a snapshot at once.",
+    meaning: "a scheduled snapshot has failed, is overdue or is missing",
+    remedy: "Fix the schedule's storage, then run `coffer operator raft snapshot take`.",
   },
 } as const satisfies Record<string, ConditionKind>;
 

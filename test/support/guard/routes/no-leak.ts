@@ -16,7 +16,7 @@ const MAX_PAGES = 12;
  * and a snapshot archive has storage keys in plaintext. Values are still checked.
  */
 const SHOWS_PATHS =
-  /^\w+ (sys\/(polic|internal\/ui\/resultant-acl|storage\/raft\/snapshot$)|identity\/access\/)/;
+  /^\w+ (sys\/(polic|internal\/ui\/resultant-acl|storage\/raft\/snapshot(-auto\/download)?$)|identity\/access\/)/;
 
 export async function checkLeaks(
   run: Run,

@@ -5,7 +5,8 @@ import { type FileHandle, open, realpath, rm } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
-import { type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
+import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { setting } from "#lib/client/environment.ts";
 import { type JsonObject, parseJson } from "#lib/client/json-text.ts";
 import type { ApiResponse, VaultClient } from "#lib/client/vault-client.ts";
@@ -18,8 +19,9 @@ import { printData } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { temporaryPath } from "../../temporary-path.ts";
 import { inspect } from "./inspect-snapshot.ts";
+import { ageText, list, SCHEDULES, take } from "./scheduled-snapshots.ts";
 import { destinationKind, publish } from "./snapshot-destination.ts";
-import { checkArchive } from "./snapshot-file.ts";
+import { type CheckedArchive, checkArchive } from "./snapshot-file.ts";
 import { SnapshotSource } from "./snapshot-source.ts";
 
 const save = defineCommand({
@@ -30,31 +32,70 @@ const save = defineCommand({
   examples: [["Save:", "operator raft snapshot save backup.snap"]],
   output: "format",
   predict: ["file"],
-  async run(call) {
-    const path = call.argument(0);
-    try {
-      const kind = await destinationKind(path);
-      const { meta, bytes } = await (kind === "file" ? saveToFile(call, path) : saveInPlace(call, path));
-      const index = meta.Index ?? meta.index ?? "?";
-      if (kind !== "stream")
-        call.say(`Success! Saved the snapshot at index ${index} (${bytes} bytes) to: ${path}`);
-    } catch (error) {
-      if (error instanceof CliError || !(error instanceof Error) || error.name === "ShownRequest")
-        throw error;
-      throw new CliError(`Error taking the snapshot: ${path}: ${fileFault(error)}`, 2, error);
-    }
-  },
+  run: (call) =>
+    saveDownload(call, {
+      request: { method: "GET", path: "sys/storage/raft/snapshot" },
+      failure: "Error taking the snapshot",
+      describe: ({ meta, bytes }) =>
+        `the snapshot at index ${meta.Index ?? meta.index ?? "?"} (${bytes} bytes)`,
+    }),
 });
+
+const fetch = defineCommand({
+  summary: "Download the newest scheduled snapshot",
+  usage: "[options] SNAPSHOT_FILE",
+  description:
+    "Downloads and verifies the newest snapshot of the current series, from its bucket or from whichever node has it.",
+  examples: [["Download it:", "operator raft snapshot fetch newest.snap"]],
+  flags: { url: textFlag("Download this snapshot of `operator raft snapshot list` instead.") },
+  output: "format",
+  predict: ["file"],
+  run: (call) =>
+    saveDownload(call, {
+      request: { method: "GET", path: `${SCHEDULES}/download`, query: [["url", call.flags.url ?? ""]] },
+      failure: "Error fetching the snapshot",
+      describe: ({ meta }) => `the snapshot${takenText(meta)}`,
+    }),
+});
+
+/** Empty for a snapshot without a time, such as one of Vault. */
+function takenText({ Created: created }: JsonObject): string {
+  const ms = Date.parse(String(created));
+  return ms ? ` of ${formatRfc3339(ms - (ms % 1000))} (${ageText(Date.now() - ms)} old)` : "";
+}
+
+interface Download {
+  readonly request: Parameters<VaultClient["stream"]>[0];
+  /** Precedes the reason of an error. */
+  readonly failure: string;
+  readonly describe: (saved: Saved) => string;
+}
+
+async function saveDownload(call: Call<FlagSet>, download: Download): Promise<undefined> {
+  const path = call.argument(0);
+  try {
+    const kind = await destinationKind(path);
+    const saved = await (kind === "file" ? saveToFile : saveInPlace)(call, path, download);
+    if (kind !== "stream") call.say(`Success! Saved ${download.describe(saved)} to: ${path}`);
+  } catch (error) {
+    if (error instanceof CliError || !(error instanceof Error) || error.name === "ShownRequest") throw error;
+    throw new CliError(`${download.failure}: ${path}: ${fileFault(error)}`, 2, error);
+  }
+}
 
 interface Saved {
   readonly meta: JsonObject;
   readonly bytes: number;
 }
 
-async function saveToFile(call: Call<FlagSet>, given: string): Promise<Saved> {
+async function saveToFile(
+  call: Call<FlagSet>,
+  given: string,
+  { request, failure }: Download,
+): Promise<Saved> {
   // Replaces the target of a link, not the link.
   const path = await realpath(given).catch(() => given);
-  const stream = await download(call);
+  const stream = await call.request(failure, (client) => client.stream(request));
   // From here on, Ctrl-C must remove the file before the process exits.
   const signal = call.terminal.interrupted;
   const temporary = temporaryPath(path);
@@ -65,7 +106,7 @@ async function saveToFile(call: Call<FlagSet>, given: string): Promise<Saved> {
       call.terminal,
       () => `Saving the snapshot: ${megabytes(file.bytesWritten)}`,
     );
-    await pipeline(stream, (body) => untilStalled(call, body as Readable), file, { signal });
+    await pipeline(stream, (body) => untilStalled(call, body as Readable, failure), file, { signal });
     const { meta } = await checkArchive(createReadStream(temporary, { signal }));
     await publish(temporary, path);
     return { meta, bytes: file.bytesWritten };
@@ -77,14 +118,18 @@ async function saveToFile(call: Call<FlagSet>, given: string): Promise<Saved> {
   }
 }
 
-async function saveInPlace(call: Call<FlagSet>, path: string): Promise<Saved> {
+async function saveInPlace(
+  call: Call<FlagSet>,
+  path: string,
+  { request, failure }: Download,
+): Promise<Saved> {
   await using file = await open(path, constants.O_WRONLY);
   const isFile = (await file.stat()).isFile();
   // The file keeps its content until the server accepts the request.
-  const body = await download(call);
+  const body = await call.request(failure, (client) => client.stream(request));
   try {
     if (isFile) await file.truncate();
-    const { meta } = await checkArchive(copied(untilStalled(call, body), file));
+    const { meta } = await checkArchive(copied(untilStalled(call, body, failure), file));
     if (isFile) await file.sync();
     return { meta, bytes: (await file.stat()).size };
   } catch (error) {
@@ -100,17 +145,16 @@ async function* copied(chunks: AsyncIterable<Uint8Array>, file: FileHandle): Asy
   }
 }
 
-async function download(call: Call<FlagSet>): Promise<Readable> {
-  const request = { method: "GET", path: "sys/storage/raft/snapshot" };
-  return await call.request("Error taking the snapshot", (client) => client.stream(request));
-}
-
 const MAX_STALL_MS = 5 * 60_000;
 
 /** The client's timeout covers only the headers. Time spent on writing a chunk does not count. */
-async function* untilStalled(call: Call<FlagSet>, body: Readable): AsyncGenerator<Uint8Array> {
+async function* untilStalled(
+  call: Call<FlagSet>,
+  body: Readable,
+  failure: string,
+): AsyncGenerator<Uint8Array> {
   const limitMs = Math.min((timeoutMs(call.terminal.environment) ?? MAX_STALL_MS) || Infinity, MAX_TIMER_MS);
-  const message = `Error taking the snapshot: the server sent nothing for ${limitMs / 1000} s`;
+  const message = `${failure}: the server sent nothing for ${limitMs / 1000} s`;
   const watch = () => setTimeout(() => body.destroy(new CliError(message, 2)), limitMs);
   let timer = watch();
   try {
@@ -150,10 +194,10 @@ const restore = defineCommand({
   async run(call) {
     const path = call.argument(0);
     await using source = await SnapshotSource.open(path);
-    await checkSource(call, path, source);
+    const { meta } = await checkSource(call, path, source);
     const to = `sys/storage/raft/snapshot${call.flags.force ? "-force" : ""}`;
     await upload(call, source, { to, action: "installing" });
-    call.say(`Success! Restored the snapshot: ${path}`);
+    call.say(`Success! Restored the snapshot${takenText(meta)}: ${path}`);
     // After -force, the server may be sealed, and the token may not exist in the restored data.
     if (call.flags.force) call.warn(RELEASE_NOTICE);
     else await call.request("Error checking for a hold", (client) => warnOfHold(client, call));
@@ -231,10 +275,14 @@ async function upload(
   );
 }
 
-async function checkSource(call: Call<FlagSet>, path: string, source: SnapshotSource): Promise<void> {
+async function checkSource(
+  call: Call<FlagSet>,
+  path: string,
+  source: SnapshotSource,
+): Promise<CheckedArchive> {
   const text = () => `Checking the snapshot: ${megabytes(source.bytesRead)} of ${megabytes(source.size)}`;
   using _progress = new Progress(call.terminal, text);
-  await checkArchive(source.read()).catch((error: unknown) => {
+  return await checkArchive(source.read()).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : error;
     throw new CliError(`Error checking the snapshot ${path}: ${reason}`, 2, error);
   });
@@ -249,10 +297,13 @@ export const group: CommandGroup = {
     ["Load it to recover individual paths:", "operator raft snapshot load backup.snap"],
   ],
   entries: {
+    fetch,
     inspect,
+    list,
     load,
     restore,
     save,
+    take,
     unload,
   },
 };

@@ -1,6 +1,6 @@
 // Reads the facts of the cluster that the integrity check and the conditions share.
 import { checkLimitMs } from "#backup/schedule/plan.ts";
-import { storedSchedules } from "#backup/schedule/schedule-record.ts";
+import { isMissing, storedSchedules } from "#backup/schedule/schedule-record.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { replacedKeys } from "#core/sealing/replaced-keys.ts";
@@ -42,7 +42,7 @@ export async function allClusterFacts(sources: FactSources, transaction: Transac
       name,
       intervalMs: schedule.interval * 1000,
       ageMs: status.kept.endedMs === 0 ? undefined : facts.nowMs - status.kept.endedMs,
-      error: status.error,
+      error: status.error || (isMissing(status) ? `the newest snapshot is missing: ${status.kept.url}` : ""),
       earlierSeries: status.kept.earlierSeries,
       checkMs: checkLimitMs(status.kept),
       overdueMs: transaction.nowMs - status.dueMs,

@@ -98,7 +98,7 @@ const READ_ACTS =
   /(^|\}\/)((static-)?(creds|sts|issue|sign|export|backup|login|token|code|datakey|random)(\/|$)|key(\/\{name\})?$)|\/(backup|rotate(-delta)?)$/;
 
 /** Downloads and streams, which load the server. */
-const READ_STREAMS = /^(storage\/raft\/snapshot$|pprof\/|monitor$)/;
+const READ_STREAMS = /^(storage\/raft\/snapshot(-auto\/download)?$|pprof\/|monitor$)/;
 
 /** Whether a read only returns what is stored. Other reads are sent only on request. */
 export function isStored({ template, read, write, delete: remove }: ApiPath): boolean {

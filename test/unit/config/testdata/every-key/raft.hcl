@@ -3,6 +3,10 @@ ui                                   = true
 request_threads                      = 2
 pid_file                             = "/run/coffer.pid"
 snapshot_folder                      = "/var/backups/coffer"
+snapshot_schedule "offsite" {
+  storage_type      = "google-gcs"
+  google_gcs_bucket = "backups"
+}
 kmip_namespace_ports = ["5696", "5700-5799"]
 stale_reads                          = "10m"
 stale_reads_without_quorum           = true

@@ -1,0 +1,89 @@
+// Finds the scheduled snapshots wherever they are: in a bucket, or on the disk of any member.
+import type { SnapshotFiles } from "#cluster/state-transfer/snapshot-files.ts";
+import { messageOf } from "./retention.ts";
+import type { NamedSchedule } from "./schedule-record.ts";
+
+export interface SnapshotPlaces {
+  /** This node's ID. */
+  readonly self: string;
+  /** The IDs of all members. */
+  nodes(): readonly string[];
+  filesOf(node: string): SnapshotFiles;
+}
+
+export interface FoundSnapshot {
+  readonly schedule: string;
+  readonly url: string;
+  /** The member that has the file; "" for a bucket. */
+  readonly node: string;
+  readonly takenMs: number;
+  /** Of the current series. Others predate a restore or failover, or belong to another cluster. */
+  readonly isCurrent: boolean;
+  /** False for a schedule's newest snapshot if no listing has it. */
+  readonly isAvailable: boolean;
+}
+
+/** A name ends in its series' tag and the extension. */
+const SERIES_LENGTH = "123456789.snap".length;
+
+/** @returns newest first @param warn called for each place that cannot be listed */
+export async function findSnapshots(
+  places: SnapshotPlaces,
+  schedules: readonly NamedSchedule[],
+  warn: (text: string) => void,
+): Promise<FoundSnapshot[]> {
+  const all = await Promise.all(schedules.map((one) => ofSchedule(places, one, warn)));
+  return all.flat().sort((a, b) => b.takenMs - a.takenMs);
+}
+
+async function ofSchedule(
+  places: SnapshotPlaces,
+  { name: schedule, schedule: { storage_type: type }, status: { kept } }: NamedSchedule,
+  warn: (text: string) => void,
+): Promise<FoundSnapshot[]> {
+  const isLocal = type === "local";
+  const list = async (node: string): Promise<FoundSnapshot[]> => {
+    try {
+      return (await places.filesOf(node || places.self).list(schedule)).map(({ url, takenMs }) => {
+        const isCurrent = url.slice(-SERIES_LENGTH) === kept.url.slice(-SERIES_LENGTH);
+        return { schedule, url, node, takenMs, isCurrent, isAvailable: true };
+      });
+    } catch (error) {
+      warn(`the list lacks the snapshots of ${schedule}${node && ` on ${node}`}: ${messageOf(error)}`);
+      return [];
+    }
+  };
+  const found = (await Promise.all((isLocal ? places.nodes() : [""]).map(list))).flat();
+  // Members that share a directory list the same files.
+  const distinct = new Map(found.map((one) => [one.url, one]));
+  if (kept.url !== "" && !distinct.has(kept.url)) {
+    const place = { schedule, url: kept.url, node: isLocal ? (kept.node ?? "") : "" };
+    distinct.set(kept.url, { ...place, takenMs: kept.startedMs, isCurrent: true, isAvailable: false });
+  }
+  return [...distinct.values()];
+}
+
+/** True only if that is certain: a node that is down, or a bucket that cannot be listed, may still have it. */
+export async function isNewestMissing(places: SnapshotPlaces, one: NamedSchedule): Promise<boolean> {
+  const { url, node = places.self } = one.status.kept;
+  const lacks = (holder: string): Promise<boolean> =>
+    places
+      .filesOf(holder)
+      .list(one.name)
+      .then(
+        (files) => files.every((file) => file.url !== url),
+        () => false,
+      );
+  // The members may share the directory.
+  if (!(await lacks(places.self))) return false;
+  return !isOnOtherNode(places, one) || hasLeft(places, one) || (await lacks(node));
+}
+
+function isOnOtherNode({ self }: SnapshotPlaces, { schedule, status }: NamedSchedule): boolean {
+  return schedule.storage_type === "local" && (status.kept.node ?? self) !== self;
+}
+
+/** Whether the node that wrote the newest snapshot to its disk is no longer a member. */
+export function hasLeft(places: SnapshotPlaces, one: NamedSchedule): boolean {
+  return isOnOtherNode(places, one) && !places.nodes().includes(one.status.kept.node ?? "");
+}
