@@ -44,7 +44,7 @@ services:
   # Each run also renews the certificate.
   secrets:
     image: ${COFFER_IMAGE:-coffer:latest}
-    entrypoint: [/opt/coffer/scripts/node, --no-warnings, /opt/coffer/deploy/docker/make-secrets.ts]
+    entrypoint: [node, --no-warnings, /opt/coffer/deploy/docker/make-secrets.ts]
     command: [/vault/tls, /vault/keys, localhost, peer, node1, node2, node3, load-balancer]
     volumes: ["tls:/vault/tls", "peer-keys:/vault/keys"]
     user: *user

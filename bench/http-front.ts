@@ -1,5 +1,5 @@
 // The cost of the HTTP front above bare Node and bare Hono: microseconds of server CPU per request, for a read and a write,
-// over HTTP/1.1, TLS and HTTP/2. `scripts/node bench/http-front.ts [--quick] [--json] [--seconds N a row] [--only http1,GET]`
+// over HTTP/1.1, TLS and HTTP/2. `node bench/http-front.ts [--quick] [--json] [--seconds N a row] [--only http1,GET]`
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

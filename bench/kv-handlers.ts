@@ -1,4 +1,4 @@
-// The cost of kv's handlers without HTTP, consensus and disk: `scripts/node bench/kv-handlers.ts [--quick] [--json]`. A read is
+// The cost of kv's handlers without HTTP, consensus and disk: `node bench/kv-handlers.ts [--quick] [--json]`. A read is
 // storage lookup (in memory), decryption and handler; a write is that, the handler and the encryption of everything
 // that it proposes. `pipeline` adds routing, token, policy and the rest of a request. Median of
 // rounds, microseconds of this thread's processor time, so that others on the machine count for little.

@@ -1,4 +1,4 @@
-// How long the matcher takes for one question: `scripts/node bench/policy-matcher.ts`. Paths come fresh out of a larger
+// How long the matcher takes for one question: `node bench/policy-matcher.ts`. Paths come fresh out of a larger
 // text, as they do from a request.
 import type { AclQuestion } from "#core/model/acl.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";

@@ -1,7 +1,7 @@
 // Does combining shares take a time that depends on the secret? Reparaz, Balasch and Verbauwhede's test ("Dude, is my
 // code constant time?", DATE 2017): two classes of secrets, one fixed and one random, measured in random order; Welch's
 // t over the times, whole and with the slowest tails cut. |t| ≥ 4.5 says that the classes differ.
-// Run on a quiet machine: scripts/node bench/shamir-timing.ts [combines = 1000000] [--leaky]
+// Run on a quiet machine: node bench/shamir-timing.ts [combines = 1000000] [--leaky]
 // and with --no-opt --no-maglev --no-sparkplug before the script's name: a server combines once, in the interpreter.
 // `--leaky` measures a multiplication with early exits instead, to show that the test finds what it looks for.
 import { randomBytes } from "#lib/crypto/secure-random.ts";

@@ -11,7 +11,7 @@ RUN dpkg -s busybox ca-certificates dumb-init libatomic1 libjemalloc2 >/dev/null
 
 # LevelDB's binding. The host's build is used if it loads here, so that a Linux host needs no network.
 FROM base AS binding
-COPY coffer/node_modules/node-linux-*/bin/node /usr/local/bin/node
+COPY coffer/runtime/bin/node /usr/local/bin/node
 COPY binding /binding
 RUN node --no-warnings /binding/deploy/docker/require-binding.ts \
   || { { dpkg -s g++ patch >/dev/null 2>&1 || { apt-get update && apt-get install -y --no-install-recommends g++ patch; }; } \
@@ -33,7 +33,7 @@ RUN groupadd --gid 1000 vault \
 # OpenBao's chart uses different names for the command and directories.
 COPY coffer /opt/coffer
 COPY --from=binding /binding/native /opt/coffer/native
-RUN ln -s /opt/coffer/bin/vault /opt/coffer/bin/coffer /usr/local/bin/ \
+RUN ln -s /opt/coffer/bin/vault /opt/coffer/bin/coffer /opt/coffer/runtime/bin/node /usr/local/bin/ \
   && ln -s /opt/coffer/bin/vault /bin/vault \
   && ln -s /opt/coffer/bin/vault /usr/local/bin/bao && ln -s /vault /openbao \
   && ln -s /opt/coffer/deploy/docker/docker-entrypoint.sh /usr/local/bin/docker-entrypoint.sh
@@ -43,7 +43,7 @@ RUN ln -s /opt/coffer/bin/vault /opt/coffer/bin/coffer /usr/local/bin/ \
 ENV HOME=/home/vault NODE_COMPILE_CACHE=/opt/coffer/.cache/compile NODE_COMPILE_CACHE_PORTABLE=1
 RUN install -d -o 100 -g 0 -m 0775 /opt/coffer/.cache/compile
 USER 100:1000
-RUN /opt/coffer/scripts/node --no-warnings /opt/coffer/deploy/docker/require-binding.ts \
+RUN node --no-warnings /opt/coffer/deploy/docker/require-binding.ts \
   && vault version \
   && docker-entrypoint.sh agent -help >/dev/null \
   && { vault status -address=http://127.0.0.1:1 >/dev/null 2>&1 || true; } \

@@ -24,4 +24,4 @@ if ! $needs_root && [ "$(id -u)" = 0 ]; then
   echo "docker-entrypoint.sh: stays user 0, since this container may not change users (CAP_SETUID, CAP_SETGID)" >&2
 fi
 
-exec /opt/coffer/scripts/node --no-warnings /opt/coffer/deploy/docker/start/entrypoint.ts "$@"
+exec /opt/coffer/runtime/bin/node --no-warnings /opt/coffer/deploy/docker/start/entrypoint.ts "$@"

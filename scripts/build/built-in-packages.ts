@@ -4,8 +4,11 @@ import * as http from "node:http";
 import { builtinModules } from "node:module";
 import type { Plugin } from "esbuild";
 
-/** The driver of SQL Server is not installed with Coffer: it brings 47 MB for logins by Azure's accounts, which Coffer does not use. */
-const NOT_INSTALLED = ["tedious"];
+/**
+ * Not installed with Coffer, because most of their size is unused: logins with Azure's accounts (47 MB),
+ * builds for other runtimes, and workers.
+ */
+const NOT_INSTALLED = ["@zip.js/zip.js", "tar-stream", "tedious"];
 /**
  * All threads of a server load these: finding some 170 files in each thread took a sixth of a start's CPU time. They are installed
  * as well, since the sources run without being built.
@@ -19,6 +22,8 @@ const LOADED_AT_START = [
   "hono",
   "jose",
   "level",
+  "leven",
+  "lru-cache",
   "protobufjs",
   "qr",
   "ws",

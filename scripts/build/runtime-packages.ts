@@ -1,5 +1,5 @@
 // The packages that the program needs beside its own files, for images and releases: those that package-lock.json names. They are taken
-// from the installed ones, so that what was tested is what goes out. Only Node for another platform comes from the registry.
+// from the installed ones, so that what was tested is what goes out. Only a package for another platform comes from the registry.
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +16,7 @@ interface LockedPackage {
   readonly cpu?: string | readonly string[];
 }
 
-export interface RuntimePackage {
+interface RuntimePackage {
   /** Where npm puts it, such as `node_modules/level`. */
   readonly path: string;
   readonly name: string;
@@ -28,7 +28,7 @@ const ROOT = join(import.meta.dirname, "../..");
 const MODULES = "node_modules/";
 
 /** Those that Linux on this architecture needs. */
-export function runtimePackages(architecture: Architecture): RuntimePackage[] {
+function runtimePackages(architecture: Architecture): RuntimePackage[] {
   const { packages } = JSON.parse(readFileSync(join(ROOT, "package-lock.json"), "utf8")) as {
     packages: Readonly<Record<string, LockedPackage>>;
   };
@@ -56,7 +56,7 @@ export function copyRuntimePackages(folder: string, architecture: Architecture):
 }
 
 /** @param leftOut is compared with paths inside the package */
-export function copyPackage(wanted: RuntimePackage, folder: string, leftOut: RegExp): void {
+function copyPackage(wanted: RuntimePackage, folder: string, leftOut: RegExp): void {
   const copy = (from: string): void => copyTree(from, join(folder, wanted.path), leftOut);
   if (existsSync(join(ROOT, wanted.path))) copy(join(ROOT, wanted.path));
   else fetchPackage(wanted, copy);
@@ -73,12 +73,15 @@ export function copyTree(from: string, to: string, leftOut?: RegExp): void {
   });
 }
 
-function fetchPackage({ name, version, integrity }: RuntimePackage, use: (folder: string) => void): void {
+export function fetchPackage(
+  { name, version, integrity }: Omit<RuntimePackage, "path">,
+  use: (folder: string) => void,
+): void {
   const folder = mkdtempSync(join(tmpdir(), "coffer-fetched-"));
   try {
     const packed = npmPack(folder, `${name}@${version}`, "--prefer-offline");
     if (packed.integrity !== integrity)
-      throw new Error(`${name}@${version} is not what package-lock.json says: ${packed.integrity}`);
+      throw new Error(`${name}@${version} does not have the pinned checksum: ${packed.integrity}`);
     execFileSync("tar", ["-xzf", packed.filename, "--no-same-owner"], { cwd: folder });
     use(join(folder, "package"));
   } finally {

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { NODE_VERSION } from "../build/bundled-node.ts";
 import { DEBIAN_PACKAGES } from "./debian-packages.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -21,6 +22,15 @@ const OF_DEBIAN: readonly Component[] = DEBIAN_PACKAGES.map(({ name, version, li
   purl: `pkg:deb/debian/${name}@${encodeURIComponent(version)}`,
   licenses: [{ expression: license }],
 }));
+
+const NODE: Component = {
+  "bom-ref": `node@${NODE_VERSION}`,
+  type: "platform",
+  name: "node",
+  version: NODE_VERSION,
+  purl: `pkg:generic/node@${NODE_VERSION}`,
+  licenses: [{ expression: "MIT" }],
+};
 
 interface Bill {
   serialNumber?: string;
@@ -62,7 +72,7 @@ export function componentList(beside: Iterable<string>, seconds: number): string
   bill.metadata.component.name = "coffer";
   bill.metadata.timestamp = new Date(seconds * 1000).toISOString();
   delete bill.serialNumber;
-  bill.components = [...components, ...OF_DEBIAN];
+  bill.components = [...components, NODE, ...OF_DEBIAN];
   bill.dependencies = bill.dependencies
     .filter(({ ref }) => references.has(ref))
     .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((one) => references.has(one)) }));

@@ -54,7 +54,6 @@ export async function dropUnloaded(program: string): Promise<void> {
   const packages = new Set(loaded.map((path) => PACKAGE.exec(path)?.[1] ?? ""));
   const kept = new Set([
     ...loaded,
-    ...globSync("node_modules/node-linux-*/{bin/node,LICENSE,package.json}", { cwd: program }),
     ...[...packages].flatMap((folder) => globSync(`${folder}/${NOT_IMPORTED}`, { cwd: program })),
   ]);
   const entries = entriesBelow(join(program, "node_modules"));

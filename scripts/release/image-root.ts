@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
-import type { Architecture } from "../build/runtime-packages.ts";
+import { RUNTIME } from "../build/bundled-node.ts";
 
 const START = join(import.meta.dirname, "../../deploy/docker/start");
 const PROGRAM = "opt/coffer";
@@ -48,20 +48,18 @@ export function layOutSystem(debian: string, root: string): void {
 export function layOutImageProgram(
   program: string,
   roots: { readonly program: string; readonly node: string },
-  architecture: Architecture,
 ): void {
   const folder = join(roots.program, PROGRAM);
-  const node = `node_modules/node-linux-${architecture}`;
   move(program, folder);
-  move(join(folder, node), join(roots.node, PROGRAM, node));
-  for (const name of ["bin", "docs", "lib", "scripts"]) rmSync(join(folder, name), { recursive: true });
+  move(join(folder, RUNTIME), join(roots.node, PROGRAM, RUNTIME));
+  for (const name of ["bin", "docs", "lib"]) rmSync(join(folder, name), { recursive: true });
   const names = { coffer: ["coffer", "vault", "bao"], entrypoint: ["docker-entrypoint.sh"] };
   for (const [name, commands] of Object.entries(names)) {
     put(join(folder, "bin", name), builtStart(name), 0o755);
     for (const command of commands)
       link(roots.program, `usr/local/bin/${command}`, `/${PROGRAM}/bin/${name}`);
   }
-  link(roots.node, "usr/local/bin/node", `/${PROGRAM}/${node}/bin/node`);
+  link(roots.node, "usr/local/bin/node", `/${PROGRAM}/${RUNTIME}/bin/node`);
   // OpenBao's chart knows the same folders by another name.
   link(roots.program, "openbao", "vault");
 }

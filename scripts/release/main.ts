@@ -78,7 +78,7 @@ async function makeFiles(architecture: Architecture, npmArchive: string): Promis
 
   const layers = { system: join(work, "system"), node: join(work, "node"), program: join(work, "program") };
   layOutSystem(debian, layers.system);
-  layOutImageProgram(join(root, "usr/lib/coffer", build), layers, architecture);
+  layOutImageProgram(join(root, "usr/lib/coffer", build), layers);
   makeImageArchive(output, { ...release, commit, layers: Object.values(layers) });
   for (const folder of [root, debian, ...Object.values(layers)]) rmSync(folder, { recursive: true });
   return beside;

@@ -1,7 +1,8 @@
-// The program with everything it needs on one architecture: what npm packs, and beside it the packages and Node that npm would install.
+// The program with everything it needs on one architecture: what npm packs, its dependencies, and Node.js.
 import { execFileSync } from "node:child_process";
 import { copyFileSync, globSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { bundleNode, RUNTIME } from "../build/bundled-node.ts";
 import { installBinding } from "../build/leveldb/compile-binding.ts";
 import { npmPack } from "../build/npm-pack.ts";
 import { type Architecture, copyRuntimePackages } from "../build/runtime-packages.ts";
@@ -34,8 +35,9 @@ export async function layOutProgram(
   // The archive has the build for this machine, if there is one.
   rmSync(join(folder, "native"), { recursive: true, force: true });
   await installBinding(folder, releaseToolchain(architecture));
-  stripBinary(join(folder, `node_modules/node-linux-${architecture}/bin/node`));
-  // The one library that Node needs and bare systems lack: scripts/node looks for it there.
+  bundleNode(folder, architecture);
+  stripBinary(join(folder, RUNTIME, "bin/node"));
+  // The one library that Node needs and bare systems lack: bin/coffer looks for it there.
   const library = globSync("usr/lib/*/libatomic.so.1", { cwd: source.debian })[0] ?? "";
   copyFileSync(join(source.debian, library), join(folder, "lib/libatomic.so.1"));
   copyFileSync(

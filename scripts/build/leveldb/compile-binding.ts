@@ -1,5 +1,5 @@
 // Compiles LevelDB's binding from the installed classic-level's sources and our patches. It needs
-// `patch` and g++, and downloads nothing: the Node package that npm installs contains the headers.
+// `patch` and g++, and downloads nothing.
 import { execFile, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { copyFileSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, renameSync } from "node:fs";
@@ -32,8 +32,7 @@ const FLAGS = [
   ...["-fstack-protector-strong", "-DNODE_GYP_MODULE_NAME=classic_level", "-DLEVELDB_PLATFORM_POSIX"],
   ...["-DOS_LINUX", "-DSNAPPY", "-DHAVE_CONFIG_H", "-Ideps/snappy/linux", "-Ideps/snappy/snappy"],
   ...[`-I${LEVELDB}`, `-I${LEVELDB}/include`, `-I${MODULES}/napi-macros`],
-  // Node-API's headers are the same for all architectures.
-  `-I${MODULES}/node-linux-${process.arch}/include/node`,
+  `-I${MODULES}/node-api-headers/include`,
 ];
 /** Only for the file that checks at run time whether the processor has the CRC instruction. */
 const SSE_FLAGS = ["-msse4.2", "-DLEVELDB_PLATFORM_POSIX_SSE"];

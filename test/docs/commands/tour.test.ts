@@ -16,7 +16,7 @@ test("the README's two lines are those of package.json", () => {
   assert.match(readme, /^npm ci && npm start$/m);
   assert.match(readme, /^npm ci && npm test$/m);
   assert.equal(scripts.start, "bin/coffer local");
-  assert.equal(scripts.test, "scripts/node --no-warnings scripts/run.ts test");
+  assert.equal(scripts.test, "node --no-warnings scripts/run.ts test");
 });
 
 test("the README's features exist, and none that exists is listed as missing", () => {

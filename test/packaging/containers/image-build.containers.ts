@@ -19,14 +19,7 @@ test("without a working compiler on the host, the image still verifies reads", {
   const check = (...flags: string[]): Buffer =>
     execFileSync(
       "docker",
-      [
-        "run",
-        "--rm",
-        "--entrypoint=/opt/coffer/scripts/node",
-        ...flags,
-        IMAGE,
-        "/opt/coffer/deploy/docker/require-binding.ts",
-      ],
+      ["run", "--rm", "--entrypoint=node", ...flags, IMAGE, "/opt/coffer/deploy/docker/require-binding.ts"],
       { stdio: "pipe" },
     );
   assert.doesNotThrow(() => check());

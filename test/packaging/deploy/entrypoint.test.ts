@@ -101,9 +101,9 @@ function startWith(t: TestContext, line: string): string {
   const folder = mkdtempSync(join(tmpdir(), "coffer-flags-"));
   t.after(() => rmSync(folder, { recursive: true }));
   cpSync(join(ROOT, "bin"), join(folder, "bin"), { recursive: true });
-  for (const name of ["scripts", "dist"]) mkdirSync(join(folder, name));
+  for (const name of ["runtime/bin", "dist"]) mkdirSync(join(folder, name), { recursive: true });
   writeFileSync(join(folder, "dist/main.js"), "");
-  writeFileSync(join(folder, "scripts/node"), `#!/bin/sh\n${line}\n`, { mode: 0o755 });
+  writeFileSync(join(folder, "runtime/bin/node"), `#!/bin/sh\n${line}\n`, { mode: 0o755 });
   return folder;
 }
 

@@ -37,7 +37,7 @@ const layers = {
 const architecture = process.arch as Architecture;
 copyProgram(join(folder, "copy"));
 layOutSystem(DEBIAN, layers.system);
-layOutImageProgram(join(folder, "copy"), layers, architecture);
+layOutImageProgram(join(folder, "copy"), layers);
 const release = { version: "0.0.1", seconds: 0, architecture, commit: "a1b2c3" };
 const archive = makeImageArchive(folder, { ...release, layers: Object.values(layers) });
 

@@ -50,7 +50,7 @@ test("every imported package still loads after pruning", async () => {
   assert.ok(packages.includes("mongodb"), packages.join());
   const lines = Array.from(new Set(packages), (name) => `await import(${JSON.stringify(name)});\n`);
   writeFileSync(join(folder, "dist/all.js"), `${lines.join("")}process.exit();\n`);
-  execFileSync(join(folder, "scripts/node"), ["--no-warnings", join(folder, "dist/all.js")], {
+  execFileSync(join(folder, "runtime/bin/node"), ["--no-warnings", join(folder, "dist/all.js")], {
     stdio: "pipe",
   });
 });
