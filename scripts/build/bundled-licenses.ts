@@ -18,7 +18,7 @@ export function bundledLicenses(root: string, inputs: readonly string[]): string
 
 function licenseOf(folder: string): string {
   const { name, version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  const files = globSync("{LICEN[CS]E,NOTICE,CopyrightNotice}*", { cwd: folder }).sort();
+  const files = globSync("{LICEN[CS]E,license,NOTICE,CopyrightNotice}*", { cwd: folder }).sort();
   if (files.length === 0) throw new Error(`${name} has no licence text: it cannot be bundled`);
   const texts = files.map((file) => readFileSync(join(folder, file), "utf8").trim());
   return [`=== ${name} ${version}`, ...texts].join("\n\n");

@@ -6,7 +6,7 @@ import { build, type Plugin } from "esbuild";
 import { entriesBelow } from "./tree.ts";
 
 /** Of a package of which something is loaded: what is read as a file, and the terms under which it may be passed on. */
-const NOT_IMPORTED = "**/{package.json,*.node,*.wasm,{LICEN[CS]E,NOTICE,COPYING,AUTHORS}*}";
+const NOT_IMPORTED = "**/{package.json,*.node,*.wasm,{LICEN[CS]E,license,NOTICE,COPYING,AUTHORS}*}";
 /**
  * Loaded in ways that esbuild does not see: LevelDB's compiled part by a path
  * (scripts/build/built-in-packages.ts), and the Brainpool support of OpenPGP.js by its own `require`.

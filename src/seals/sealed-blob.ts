@@ -2,9 +2,10 @@
 //   format(1) = 1 ‖ seal type ‖ purpose ‖ key id (each: length(2), UTF-8) ‖ body ‖ CRC32C(4) of all before.
 // The checksum is last in every format. It authenticates nothing, but distinguishes a damaged blob from one
 // under another key, which authentication alone cannot.
+
+import { crc32c } from "node:zlib";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
-import { crc32c } from "#lib/base/crc32c.ts";
 import type { SealPurpose, UnwrapFailure } from "./seal.ts";
 
 const FORMAT = 1;
@@ -37,7 +38,7 @@ export function withChecksum(bytes: Uint8Array): Uint8Array {
 /** The bytes before the checksum; `undefined` when that does not match. */
 export function withoutChecksum(bytes: Uint8Array): Uint8Array | undefined {
   const end = bytes.length - CHECKSUM_BYTES;
-  const isWhole = end >= 1 && crc32c(bytes, 0, end) === new ByteReader(bytes, end).u32();
+  const isWhole = end >= 1 && crc32c(bytes.subarray(0, end)) === new ByteReader(bytes, end).u32();
   return isWhole ? bytes.subarray(0, end) : undefined;
 }
 

@@ -9,7 +9,6 @@ import {
   encodeContentHeader,
   encodeContentRecords,
 } from "#storage/snapshot/state-content.ts";
-import { encodeTarHeader } from "#storage/snapshot/tar.ts";
 import type { RawRecord } from "#storage/state/applied-state.ts";
 import { encodeStored } from "#storage/state/stored-value.ts";
 
@@ -41,9 +40,26 @@ export function filesAround(state: Uint8Array): [ArchiveFile, ArchiveFile, Archi
   ];
 }
 
+/** A ustar header. @param type "0" is a regular file */
+export function tarHeader(name: string, size: number, type = "0"): Uint8Array {
+  const header = Buffer.alloc(512);
+  header.write(name);
+  header.write(size.toString(8).padStart(11, "0"), 124);
+  header.write(`        ${type}`, 148);
+  header.write("ustar\x0000", 257);
+  header.write(
+    `${header
+      .reduce((sum, byte) => sum + byte, 0)
+      .toString(8)
+      .padStart(6, "0")}\0`,
+    148,
+  );
+  return header;
+}
+
 export function tarOf(files: readonly ArchiveFile[], end = new Uint8Array(1024)): Uint8Array {
   const entries = files.flatMap(([name, content]) => [
-    encodeTarHeader({ name, size: content.length }, 0),
+    tarHeader(name, content.length),
     content,
     new Uint8Array((512 - (content.length % 512)) % 512),
   ]);

@@ -22,6 +22,8 @@ export function zip(name: string, content: string | Buffer, others: readonly str
     offset += member.length;
   }
   const end = Buffer.alloc(18);
+  for (const at of [4, 6]) end.writeUInt16LE(members.length, at);
+  end.writeUInt32LE(Buffer.concat(entries).length, 8);
   end.writeUInt32LE(offset, 12);
   return Buffer.concat([...members, ...entries, Buffer.from("PK\x05\x06"), end]);
 }

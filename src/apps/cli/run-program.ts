@@ -1,7 +1,7 @@
 // Runs another program in place of this one: its input, output, signals and exit code are the program's.
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
-import { constants } from "node:os";
+import { convertProcessSignalToExitCode } from "node:util";
 import { processStat } from "#lib/process/platform.ts";
 import { CliError } from "./cli-error.ts";
 import type { Terminal } from "./terminal.ts";
@@ -11,7 +11,6 @@ const FORWARDED = ["SIGTERM", "SIGHUP", "SIGUSR1", "SIGUSR2"] as const;
 const OF_TERMINAL = ["SIGINT", "SIGQUIT"] as const;
 const NOT_EXECUTABLE = 126;
 const NOT_FOUND = 127;
-const SIGNAL_EXIT = 128;
 
 /** Whether Ctrl-C in a terminal reaches this process group, also if standard input is redirected. */
 function isForegroundJob(): boolean {
@@ -43,7 +42,7 @@ export class DeferredSignals implements Disposable {
 
   /** As shells report the first signal. */
   get exitCode(): number {
-    return SIGNAL_EXIT + (this.#first ? constants.signals[this.#first] : 0);
+    return convertProcessSignalToExitCode(this.#first ?? "SIGINT");
   }
 
   /** @returns `undefined` if a signal has arrived */
@@ -84,7 +83,7 @@ export async function runProgram(
         ),
       );
       child.once("exit", (code, signal) =>
-        resolve(code ?? SIGNAL_EXIT + (signal ? constants.signals[signal] : 0)),
+        resolve(code ?? convertProcessSignalToExitCode(signal ?? "SIGKILL")),
       );
     });
   } finally {

@@ -1,8 +1,9 @@
 // Runs tests. No rule matches a mistaken path or namespace, so an expected denial would pass for any policy.
 // A test therefore gets a verdict only if that also holds for what its author may have meant.
+
+import leven from "leven";
 import { MAX_MOUNT_SEGMENTS, type Route } from "#core/model/route.ts";
 import { quoted } from "#core/policies/document/reject-policy.ts";
-import { distance } from "#lib/base/nearest-word.ts";
 import { prefixesOf } from "#lib/base/slashes.ts";
 import { apiPathOf } from "#sdk/logical/kv-paths.ts";
 import { isListOperation } from "#sdk/logical/operation.ts";
@@ -145,7 +146,7 @@ function similarPrefixes({ mount: { entry, engine }, relative }: Route): string[
   if (entry.path !== "sys/" || written === "sys" || !/^[\w-]+$/.test(written)) return [entry.path];
   const similar = engine.paths.flatMap(({ pattern }) => {
     const [first = "", ...rest] = pattern.split("/");
-    return rest.includes(written) || distance(first, written) <= MAX_TYPO_EDITS ? [first] : [];
+    return rest.includes(written) || leven(first, written) <= MAX_TYPO_EDITS ? [first] : [];
   });
   return [written, ...similar].map((one) => `${entry.path}${one}/`);
 }

@@ -1,5 +1,7 @@
 // Finds the namespace of a logged token, which only the entry of an allowed request names.
+
 import { type Members, membersOf, textOf } from "#core/activity/activity-event.ts";
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { prefixesOf } from "#lib/base/slashes.ts";
@@ -13,7 +15,7 @@ const ELSEWHERE = "(another namespace)/";
 
 export class TokenNamespaces {
   readonly #withPolicies: ReadonlySet<string>;
-  readonly #byClient = new Map<string, string>();
+  readonly #byClient = new BoundedCache<string, string>(MAX_CLIENTS);
 
   /** @param withPolicies the paths of the namespaces that have policy files */
   constructor(withPolicies: ReadonlySet<string>) {
@@ -40,7 +42,6 @@ export class TokenNamespaces {
   }
 
   #remember(client: string, path: string): void {
-    if (this.#byClient.size >= MAX_CLIENTS) this.#byClient.clear();
     if (client !== "" && client.length + path.length <= MAX_REMEMBERED_LENGTH)
       this.#byClient.set(client, path);
   }

@@ -1,4 +1,5 @@
 // The identities that call IAM and EC2: the mount's, or a role in another account. Both cache credentials.
+
 import { stsApi } from "#integrations/clouds/aws/aws-query.ts";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
 import {
@@ -9,6 +10,7 @@ import {
 } from "#integrations/clouds/aws/mount-account.ts";
 import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
 import { homeOf } from "#lib/base/aws-partitions.ts";
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { CachedByKey } from "#sdk/framework/once-per-request.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 
@@ -26,7 +28,7 @@ interface Settings extends Pick<MountCredentials, "key"> {
 interface Kept {
   readonly own: Account;
   /** By role. */
-  readonly roles: Map<string, Account>;
+  readonly roles: BoundedCache<string, Account>;
 }
 
 const MAX_ROLES = 1000;
@@ -48,14 +50,13 @@ export class Accounts {
     const stsApis = [stsFor(identity?.roleArn)];
     const { own, roles } = this.#kept.get(JSON.stringify([key, identity, stsApis]), () => ({
       own: awsMountAccount({ key, identity, stsApis }, "config/client has no access_key", context),
-      roles: new Map(),
+      roles: new BoundedCache(MAX_ROLES),
     }));
     const role = roleIn(id);
     if (!role) return own;
     const name = JSON.stringify(role);
     const known = roles.get(name);
     if (known) return known;
-    if (roles.size >= MAX_ROLES) roles.clear();
     const made = roleAccount(own, role, { sts: stsFor(role.arn), context });
     roles.set(name, made);
     return made;

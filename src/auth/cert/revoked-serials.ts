@@ -1,7 +1,8 @@
 // Stores a CRL's serial numbers. Public CAs revoke a million certificates, so they are split into
 // content-addressed parts: a login reads one part, and an update writes only those that changed.
+
+import { crc32c } from "node:zlib";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
-import { crc32c } from "#lib/base/crc32c.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";

@@ -1,5 +1,6 @@
 // Logs which check rejected a login, or was skipped at a renewal, and how to fix it. The client gets only
 // Vault's message.
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -21,7 +22,7 @@ export interface Rejection {
 
 export class RejectionLog {
   readonly #logger: Logger;
-  readonly #saidAtMs = new Map<string, number>();
+  readonly #saidAtMs = new BoundedCache<string, number>(MAX_REMEMBERED);
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -46,7 +47,6 @@ export class RejectionLog {
     const key = `${message} ${role} ${reason}`;
     const saidAtMs = this.#saidAtMs.get(key);
     if (saidAtMs !== undefined && nowMs - saidAtMs < quietMs) return;
-    if (this.#saidAtMs.size >= MAX_REMEMBERED) this.#saidAtMs.clear();
     this.#saidAtMs.set(key, nowMs);
     this.#logger.warn(message, { role, reason, remedy });
   }

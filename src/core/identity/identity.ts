@@ -1,4 +1,5 @@
 // The identity service of one thread: who is behind a token, and which entity a login belongs to.
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
@@ -62,7 +63,7 @@ const BYTES_PER_POLICY = 8;
 class KnownIdentities {
   readonly #cache: StateCache;
   /** By the key of their record. */
-  readonly #known = new Map<string, CallerIdentity>();
+  readonly #known = new BoundedCache<string, CallerIdentity>(MAX_KNOWN);
 
   constructor(cache: StateCache) {
     this.#cache = cache;
@@ -112,7 +113,6 @@ class KnownIdentities {
         authPreconditions.length * BYTES_PER_RECORD +
         identity.policies.length * BYTES_PER_POLICY,
     );
-    if (this.#known.size >= MAX_KNOWN) this.#known.clear();
     this.#known.set(key, identity);
     return identity;
   }

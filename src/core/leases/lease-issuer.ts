@@ -1,4 +1,5 @@
 // Issues leases: in one step for secrets in the mount's storage, in two for accounts in external systems.
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -32,7 +33,7 @@ interface Terms {
 export class LeaseIssuer {
   readonly #limitsOf: (entry: MountEntry) => MountLimits;
   /** Requests whose secret an external system has created, only for a full quota to reject it. */
-  readonly #rejected = new Set<string>();
+  readonly #rejected = new BoundedCache<string, true>(MAX_REJECTED);
 
   readonly #pathOf: (origin: LeaseOrigin) => string;
 
@@ -66,8 +67,7 @@ export class LeaseIssuer {
     if (rejection) {
       // Only a stored lease can revoke the secret.
       recountLease(transaction, key, source);
-      if (this.#rejected.size >= MAX_REJECTED) this.#rejected.clear();
-      this.#rejected.add(nameOf(origin));
+      this.#rejected.set(nameOf(origin), true);
     }
     addLease(transaction, origin.namespace, id, live);
     secret.onLease?.(id);

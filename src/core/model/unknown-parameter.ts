@@ -1,8 +1,10 @@
 // Vault ignores unknown parameters with a warning, and clients rely on that. But ignoring a restriction would
 // grant more than intended. Paths declare the known ones as `unsupported`; the name is only a fallback, for
 // misspellings and for parameters of later releases.
+
+import leven from "leven";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { distance, nearestWord } from "#lib/base/nearest-word.ts";
+import { nearestWord } from "#lib/base/nearest-word.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
@@ -35,7 +37,7 @@ export function rejectBound(name: string, known: readonly string[]): void {
 
 function misspelled(name: string, known: readonly string[]): string | undefined {
   const near = nearestWord(name, known);
-  return near !== undefined && distance(near, name) * 3 <= near.length ? near : undefined;
+  return near !== undefined && leven(near, name) * 3 <= near.length ? near : undefined;
 }
 
 /** Some clients, such as Terraform's provider, send all fields, with these values for unset ones. */

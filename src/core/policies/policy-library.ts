@@ -1,5 +1,6 @@
 // Reads policies from storage and caches their parsed form. ACLs are always compiled from the stored version:
 // a cached record might be older than the condition of a write.
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { StoredValue } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -47,7 +48,7 @@ export class PolicyLibrary {
   readonly #known = new Map<string, LibraryEntry>();
   readonly #fixed = new Map<string, LibraryEntry>();
   /** Stored bytes by key. Otherwise, all callers that wait for a policy would read it in the same turn. */
-  readonly #sizes = new Map<string, number>();
+  readonly #sizes = new BoundedCache<string, number>(MAX_SIZES);
   readonly #onDrop: ((entry: LibraryEntry) => void) | undefined;
   #weight = 0;
   #clears = 0;
@@ -107,7 +108,6 @@ export class PolicyLibrary {
     const known = this.#sizes.get(key);
     if (known !== undefined) return known;
     const size = this.#options.store.get(key)?.value.length ?? 0;
-    if (this.#sizes.size >= MAX_SIZES) this.#sizes.clear();
     this.#sizes.set(key, size);
     return size;
   }

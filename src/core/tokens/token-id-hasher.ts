@@ -1,5 +1,6 @@
 // The id of a token is never stored: its records are named by a keyed hash of the id. The key is the
 // cluster's salt, an encrypted record that each thread caches until the node is sealed.
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { encodeBase64Url } from "#lib/base/bytes.ts";
 import { hmacSha256, sha256Text } from "#lib/crypto/sha256.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
@@ -16,7 +17,7 @@ const MAX_KNOWN = 16_384;
 
 export class TokenIdHasher {
   readonly #cache: StateCache;
-  readonly #known = new Map<string, string>();
+  readonly #known = new BoundedCache<string, string>(MAX_KNOWN);
 
   constructor(cache: StateCache) {
     this.#cache = cache;
@@ -29,7 +30,6 @@ export class TokenIdHasher {
     const known = this.#known.get(digest);
     if (known) return known;
     const name = encodeBase64Url(hmacSha256(this.#salt(), vaultTokenId(id) ?? id));
-    if (this.#known.size >= MAX_KNOWN) this.#known.clear();
     this.#known.set(digest, name);
     return name;
   }

@@ -1,4 +1,4 @@
-// Decodes text files: UTF-8 or UTF-16, with or without a byte order mark, with any line ending.
+// Decodes text files: UTF-8, or UTF-16 with a byte order mark, with any line ending.
 
 /** Strips the byte order mark. `undefined` for binary data. */
 export function decodeText(bytes: Uint8Array): string | undefined {
@@ -13,18 +13,7 @@ export function decodeText(bytes: Uint8Array): string | undefined {
 export function encodingOf(bytes: Uint8Array): string {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return "utf-16le";
-  if (first === 0xfe && second === 0xff) return "utf-16be";
-  if (isPaddedAscii(bytes, 0)) return "utf-16le";
-  return isPaddedAscii(bytes, 1) ? "utf-16be" : "utf-8";
-}
-
-/** Whether it is ASCII in UTF-16 without a byte order mark, which would pass for UTF-8 with NULs. */
-function isPaddedAscii(bytes: Uint8Array, firstAscii: 0 | 1): boolean {
-  if (bytes.length < 2 || bytes.length % 2 !== 0) return false;
-  return bytes.every((byte, at) => {
-    if (at % 2 !== firstAscii) return byte === 0;
-    return (byte >= 0x20 && byte < 0x7f) || byte === 0x09 || byte === 0x0a || byte === 0x0d;
-  });
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 }
 
 /** The text as UTF-8 without a byte order mark, for secrets that stay bytes. Other bytes stay as they are. */

@@ -1,10 +1,11 @@
 // Renders usernames and other strings for new accounts from templates.
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { NameFacts, NameTemplate } from "./name-template.ts";
 
 const MAX_TEXT_BYTES = 64 * 1024;
 const MAX_KNOWN = 100;
-const known = new Map<string, NameTemplate>();
+const known = new BoundedCache<string, NameTemplate>(MAX_KNOWN);
 
 export async function renderName(template: string, facts: NameFacts, wallMs: number): Promise<string> {
   return await render("username template", template, (parsed) => parsed.render(facts, wallMs));
@@ -37,7 +38,6 @@ async function parse(text: string): Promise<NameTemplate> {
   // The template language is large, so it is loaded with the first template.
   const { NameTemplate } = await import("./name-template.ts");
   const template = new NameTemplate(text);
-  if (known.size >= MAX_KNOWN) known.clear();
   known.set(text, template);
   return template;
 }

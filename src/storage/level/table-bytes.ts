@@ -1,12 +1,12 @@
 // Checksums and integers in LevelDB's files. A checksum is a CRC32C, rotated and offset so that a checksum
 // over bytes that contain checksums stays sound (LevelDB's util/crc32c.h).
-import { crc32c } from "#lib/base/crc32c.ts";
+import { crc32c } from "node:zlib";
 
 const DELTA = 0xa282ead8;
 
 /** Whether the four bytes at `at` are the checksum of those from `start` to `end`. */
 export function hasChecksum(bytes: Uint8Array, at: number, [start, end]: readonly [number, number]): boolean {
-  const crc = crc32c(bytes, start, end);
+  const crc = crc32c(bytes.subarray(start, end));
   const masked = (((crc >>> 15) | (crc << 17)) + DELTA) >>> 0;
   return new DataView(bytes.buffer, bytes.byteOffset).getUint32(at, true) === masked;
 }

@@ -5,7 +5,7 @@ import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { sha256Stream } from "#lib/crypto/sha256.ts";
 import { ArchiveError } from "../storage-errors.ts";
 import { decodeSums } from "./archive-sums.ts";
-import { type TarEntry, tarEntries } from "./tar.ts";
+import { type TarFile, tarFiles } from "./tar.ts";
 import { unpacked } from "./unpack.ts";
 
 export const META = "meta.json";
@@ -33,7 +33,7 @@ export async function readArchive(compressed: AsyncIterable<Uint8Array>, visitor
   const hashes = new Map<string, string>();
   const texts = new Map<string, string>();
   let stateBytes = 0;
-  for await (const entry of tarEntries(unpacked(compressed))) {
+  for await (const entry of tarFiles(unpacked(compressed))) {
     requireExpectedEntry(entry, hashes);
     if (entry.name === STATE) await visitor.size?.(entry.size);
     const take = entry.name === STATE ? visitor.state : undefined;
@@ -61,7 +61,7 @@ export async function closeAfter<T>(
   }
 }
 
-function requireExpectedEntry({ name, size }: TarEntry, found: ReadonlyMap<string, string>): void {
+function requireExpectedEntry({ name, size }: TarFile, found: ReadonlyMap<string, string>): void {
   if (!NAMES.has(name)) {
     throw new ArchiveError(`unexpected file ${JSON.stringify(name.slice(0, MAX_SHOWN))} in snapshot`);
   }
@@ -73,7 +73,7 @@ function requireExpectedEntry({ name, size }: TarEntry, found: ReadonlyMap<strin
 }
 
 async function readEntry(
-  { name, content }: TarEntry,
+  { name, content }: TarFile,
   take: ArchiveVisitor["state"],
 ): Promise<{ hash: string; text: string }> {
   const hash = sha256Stream();

@@ -1,8 +1,7 @@
 // Unpacks a gzip stream with a limit on the ratio of output to input.
-import { once } from "node:events";
-import { createGunzip, type Gunzip } from "node:zlib";
+import { createGunzip } from "node:zlib";
 import { ArchiveError } from "../storage-errors.ts";
-import { TAR_BLOCK } from "./tar.ts";
+import { pour } from "./pour.ts";
 
 const CHUNK_BYTES = 256 * 1024;
 /** Ciphertext does not compress; names and zeros do, by far less than this. */
@@ -10,6 +9,7 @@ const MAX_RATIO = 100;
 const FREE_BYTES = 64 * 1024 * 1024;
 /** Backup software may compress archives again. */
 const MAX_LAYERS = 3;
+const TAR_BLOCK = 512;
 const TAR_MARK_AT = 257;
 
 /**
@@ -73,8 +73,7 @@ async function* followed(start: Uint8Array, rest: AsyncIterable<Uint8Array>): As
 
 async function* gunzipped(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
-  const feeding = feed(compressed, gunzip);
-  feeding.catch((error: Error) => gunzip.destroy(error));
+  void pour(compressed, gunzip);
   try {
     for await (const chunk of gunzip as AsyncIterable<Uint8Array>) yield chunk;
   } catch (error) {
@@ -82,15 +81,6 @@ async function* gunzipped(compressed: AsyncIterable<Uint8Array>): AsyncGenerator
   } finally {
     gunzip.destroy();
   }
-}
-
-async function feed(compressed: AsyncIterable<Uint8Array>, gunzip: Gunzip): Promise<void> {
-  const closed = once(gunzip, "close").catch(() => {});
-  for await (const chunk of compressed) {
-    if (gunzip.destroyed) return;
-    if (!gunzip.write(chunk)) await Promise.race([once(gunzip, "drain"), closed]);
-  }
-  gunzip.end();
 }
 
 function isOfZlib(error: unknown): error is Error & { code: string } {

@@ -8,6 +8,7 @@ import { sha256Stream } from "#lib/crypto/sha256.ts";
 import type { RawRecord } from "../state/applied-state.ts";
 import { type ArchiveMeta, encodeMeta } from "./archive-format.ts";
 import { encodeSums } from "./archive-sums.ts";
+import { pour } from "./pour.ts";
 import { META, SEALED_SUMS, STATE, SUMS } from "./read-archive.ts";
 import {
   CONTENT_END_BYTES,
@@ -17,7 +18,7 @@ import {
   encodeContentHeader,
   encodeContentRecords,
 } from "./state-content.ts";
-import { encodeTarFile, TAR_BLOCK } from "./tar.ts";
+import { packTar, type TarFile } from "./tar.ts";
 
 /** A fixed snapshot of the state; disposed when the archive is written or abandoned. */
 export interface ArchivedState extends AsyncDisposable {
@@ -51,38 +52,16 @@ const CHUNK_BYTES = 256 * 1024;
 /** The archive; destroy it if you do not read it to its end. */
 export function writeArchive(options: WriteArchiveOptions): Readable {
   const gzip = createGzip({ level: 0, chunkSize: CHUNK_BYTES });
-  void pour(tarOf(options), gzip);
+  void pour(packTar(filesOf(options), options.createdMs), gzip);
   return gzip;
 }
 
-/** Like `pipeline`, except that a reader that stops early is not an error. */
-async function pour(parts: AsyncIterable<Uint8Array>, gzip: ReturnType<typeof createGzip>): Promise<void> {
-  try {
-    for await (const part of parts) {
-      if (gzip.destroyed) return;
-      if (gzip.write(part)) continue;
-      await new Promise<void>((resolve) => {
-        const go = (): void => {
-          gzip.off("drain", go);
-          gzip.off("close", go);
-          resolve();
-        };
-        gzip.once("drain", go);
-        gzip.once("close", go);
-      });
-    }
-    gzip.end();
-  } catch (error) {
-    gzip.destroy(error as Error);
-  }
-}
-
-async function* tarOf({
+async function* filesOf({
   state,
   createdMs,
   clockOffset,
   seal,
-}: WriteArchiveOptions): AsyncGenerator<Uint8Array> {
+}: WriteArchiveOptions): AsyncGenerator<TarFile> {
   await using _closedAtTheEnd = state;
   const { id, index, term } = state;
   const stateBytes = await sizeOf(state);
@@ -96,17 +75,16 @@ async function* tarOf({
     sums.set(name, encodeHex(hash.digest()));
   };
   const meta = utf8(encodeMeta({ id, index, term, stateBytes, createdMs, clockOffset }));
-  yield* encodeTarFile({ name: META, size: meta.length }, createdMs, hashed(META, [meta]));
-  yield* encodeTarFile({ name: STATE, size: stateBytes }, createdMs, hashed(STATE, contentOf(state)));
+  yield { name: META, size: meta.length, content: hashed(META, [meta]) };
+  yield { name: STATE, size: stateBytes, content: hashed(STATE, contentOf(state)) };
   const list = encodeSums(sums);
   for (const [name, text] of [
     [SUMS, list],
     [SEALED_SUMS, seal(list)],
   ] as const) {
     const content = utf8(text);
-    yield* encodeTarFile({ name, size: content.length }, createdMs, [content]);
+    yield { name, size: content.length, content: [content] };
   }
-  yield new Uint8Array(2 * TAR_BLOCK);
 }
 
 async function sizeOf(state: ArchivedState): Promise<number> {

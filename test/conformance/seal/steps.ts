@@ -1,7 +1,7 @@
 // Steps that the cases of the seal contract share.
 import assert from "node:assert/strict";
+import { crc32c } from "node:zlib";
 import { concatBytes } from "#lib/base/bytes.ts";
-import { crc32c } from "#lib/base/crc32c.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Seal, SealPurpose, UnwrapOutcome } from "#seals/seal.ts";
 

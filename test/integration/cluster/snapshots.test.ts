@@ -162,10 +162,10 @@ test("an incomplete snapshot is rejected with the reason, and nothing changes", 
   const good = readFileSync(archive);
   const integrity = "failed checking integrity of snapshot: ";
   for (const [content, reason] of [
-    [new Uint8Array(0), /unexpected end|no end marker/],
+    [new Uint8Array(0), /unexpected end/],
     [Buffer.from("no archive at all"), /not a complete gzip stream/],
-    [good.subarray(0, 700), /not a complete gzip stream|is truncated|no end marker/],
-    [good.subarray(0, -700), /not a complete gzip stream|is truncated|no end marker/],
+    [good.subarray(0, 700), /not a complete gzip stream|is truncated/],
+    [good.subarray(0, -700), /not a complete gzip stream|is truncated/],
   ] as const) {
     const response = await upload(content);
     assertRejected(response, 400, reason);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { crc32c } from "node:zlib";
 import { utf8 } from "#lib/base/bytes.ts";
-import { crc32c } from "#lib/base/crc32c.ts";
 import { associatedData, type BlobHeader, decodeBlob, encodeBlob } from "#seals/sealed-blob.ts";
 
 const header: BlobHeader = { type: "static", purpose: "root-key", keyId: "2026-1" };

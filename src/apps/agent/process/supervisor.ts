@@ -1,7 +1,7 @@
 // Runs the `exec` child process with secrets in its environment, and restarts it when they change. The agent
 // exits when the child does.
 import { closeSync, openSync } from "node:fs";
-import { constants } from "node:os";
+import { convertProcessSignalToExitCode } from "node:util";
 import type { Logger } from "#lib/base/logger.ts";
 import type { ExecSettings } from "../settings/exec.ts";
 import { type StartedProgram, startProgram } from "./start-program.ts";
@@ -19,7 +19,6 @@ export interface SupervisorOptions {
 const QUIET_MS = 500;
 const KILL_AFTER_MS = 30_000;
 const NOT_STARTED = 127;
-const SIGNAL_EXIT = 128;
 
 export class Supervisor {
   readonly #options: SupervisorOptions;
@@ -142,7 +141,7 @@ async function end(running: StartedProgram, signal: NodeJS.Signals): Promise<num
 
 /** The same exit codes as in shells. */
 function exitCode(code: number | null, signal: NodeJS.Signals | null): number {
-  return code ?? SIGNAL_EXIT + (signal === null ? 0 : constants.signals[signal]);
+  return code ?? convertProcessSignalToExitCode(signal ?? "SIGKILL");
 }
 
 function isDeepSame(

@@ -1,5 +1,7 @@
 // Remembers how the latest calls to each external system have ended, for all threads of a node.
 
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
+
 export type CallOutcome = "succeeded" | "rejected" | "unanswered";
 
 export interface EndedCall {
@@ -21,21 +23,18 @@ const RECENT_MS = 300_000;
 const MAX_CONNECTIONS = 1000;
 
 export class CallHistory {
-  /** The least recently called first. */
-  readonly #recent = new Map<string, RecentCalls>();
+  readonly #recent = new BoundedCache<string, RecentCalls>(MAX_CONNECTIONS);
 
   add(call: EndedCall): void {
     const key = `${call.accessor}/${call.connection}`;
     const last = this.#recent.get(key);
     const streak = last && last.failures > 0 && call.atMs - last.atMs < RECENT_MS ? last : undefined;
     const failures = call.outcome === "succeeded" ? 0 : (streak?.failures ?? 0) + 1;
-    this.#recent.delete(key);
     this.#recent.set(key, { ...call, failures, sinceMs: streak?.sinceMs ?? call.atMs });
-    if (this.#recent.size > MAX_CONNECTIONS) this.#recent.delete(this.#recent.keys().next().value as string);
   }
 
   /** @param nowMs on the clock of the calls */
   recent(nowMs: number): RecentCalls[] {
-    return [...this.#recent.values()].filter(({ atMs }) => nowMs - atMs < RECENT_MS);
+    return [...this.#recent.values()].reverse().filter(({ atMs }) => nowMs - atMs < RECENT_MS);
   }
 }

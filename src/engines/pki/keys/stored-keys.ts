@@ -1,4 +1,5 @@
 // Private keys of the mount: those of its issuers, and of intermediates that wait for their certificate.
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
@@ -62,16 +63,15 @@ export async function loadKeys(cachedStorage: ReadStorageView): Promise<void> {
   await mapInSlices(catalogueOf(cachedStorage).keys, ({ id }) => publicKeyOf(cachedStorage, id));
 }
 
-/** By digest, because a transaction decodes the records that it wrote again on every read. */
-const publicKeys = new Map<string, string>();
 const MAX_PUBLIC_KEYS = 10_000;
+/** By digest, because a transaction decodes the records that it wrote again on every read. */
+const publicKeys = new BoundedCache<string, string>(MAX_PUBLIC_KEYS);
 
 function publicKeyOf(cachedStorage: ReadStorageView, id: string): string | undefined {
   const stored = keyById(cachedStorage, id);
   if (!stored) return undefined;
   const digest = encodeBase64(digestOf("sha2-256", utf8(stored.managed?.publicKey ?? stored.secret)));
   const publicKey = publicKeys.get(digest) ?? readPublicKey(stored);
-  if (publicKeys.size >= MAX_PUBLIC_KEYS) publicKeys.clear();
   publicKeys.set(digest, publicKey);
   return publicKey;
 }

@@ -1,6 +1,8 @@
 // Regular expressions in RE2's syntax (https://github.com/google/re2/wiki/Syntax), matched in linear time,
 // with the rules of Go's package `regexp` for empty matches and for `$name` in a replacement.
+
 import type { Matcher, RE2JS } from "re2js";
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { compileRegex, RegexBudget, RegexLimitError } from "#lib/base/regex-limits.ts";
 import { FunctionError } from "../function-error.ts";
 import { re2 } from "../lazy-packages.ts";
@@ -8,7 +10,7 @@ import { fromBytes, toBytes } from "./byte-text.ts";
 
 /** Templates use the same few patterns repeatedly. */
 const MAX_COMPILED = 100;
-const compiled = new Map<string, Compiled>();
+const compiled = new BoundedCache<string, Compiled>(MAX_COMPILED);
 /** Higher than the server's limit: only the agent and the operator run these, and on whole files. */
 const MAX_MATCH_STEPS = 200_000_000;
 const REFERENCE = /\$(?:\$|(\w+)|\{(\w+)\}|)/g;
@@ -135,7 +137,6 @@ function compile(pattern: string): Compiled {
   try {
     const budget = new RegexBudget().add(pattern);
     const result = { expression: compileRegex(re2().RE2JS, pattern), budget };
-    if (compiled.size >= MAX_COMPILED) compiled.clear();
     compiled.set(pattern, result);
     return result;
   } catch (error) {

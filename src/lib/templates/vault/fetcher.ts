@@ -1,6 +1,7 @@
 // Reads the dependencies of templates from Vault. Detects the version of the kv engine automatically.
 
 import { posix } from "node:path";
+import { BoundedCache } from "#lib/base/bounded-cache.ts";
 import { allPages, limitWarningsIn } from "#lib/base/list-pages.ts";
 import { kindOf404 } from "#lib/base/not-found.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
@@ -71,7 +72,7 @@ const MISROUTED = "the response is not from the server; check the address and an
 
 export class VaultFetcher {
   readonly #send: SendToVault;
-  readonly #mounts = new Map<string, Mount>();
+  readonly #mounts = new BoundedCache<string, Mount>(MAX_MOUNTS);
   /** Lookups in progress, by the first segment of their paths. */
   readonly #lookups = new Map<string, Promise<undefined>>();
 
@@ -288,7 +289,6 @@ export class VaultFetcher {
       member(data, "type") === "kv" && options !== undefined && textAt(options, "version") === "2";
     const isStatic = ["kv", "generic"].includes(textAt(data, "type"));
     const mount = { path: textAt(data, "path"), type: textAt(data, "type"), isStatic, isKv2 };
-    if (this.#mounts.size >= MAX_MOUNTS) this.#mounts.clear();
     if (mount.path !== "") this.#mounts.set(mount.path, mount);
     return mount;
   }

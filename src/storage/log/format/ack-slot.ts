@@ -2,7 +2,7 @@
 // pages are written in turn, so a torn write loses the newer one and leaves the older. It distinguishes a
 // torn tail from damage (Alagappan et al., "Protocol-Aware Recovery", FAST '18): an unreadable record at or
 // below it was once durable.
-import { crc32c } from "#lib/base/crc32c.ts";
+import { crc32c } from "node:zlib";
 import { HASH_BYTES } from "./layout.ts";
 import { readU64, writeU64 } from "./u64.ts";
 
@@ -39,7 +39,7 @@ export function encodeAcknowledgement(ack: Acknowledgement): Uint8Array {
   writeU64(view, 40, ack.index);
   writeU64(view, 48, ack.term);
   bytes.set(ack.hash, HASH_AT);
-  view.setUint32(4, crc32c(bytes, COVERED_FROM));
+  view.setUint32(4, crc32c(bytes.subarray(COVERED_FROM)));
   return bytes;
 }
 
@@ -47,7 +47,7 @@ export function encodeAcknowledgement(ack: Acknowledgement): Uint8Array {
 export function decodeAcknowledgement(bytes: Uint8Array): Acknowledgement | undefined {
   if (bytes.length < ACK_BYTES) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, ACK_BYTES);
-  if (view.getUint32(0) !== MAGIC || view.getUint32(4) !== crc32c(bytes, COVERED_FROM, ACK_BYTES))
+  if (view.getUint32(0) !== MAGIC || view.getUint32(4) !== crc32c(bytes.subarray(COVERED_FROM, ACK_BYTES)))
     return undefined;
   return {
     turn: readU64(view, 8),

@@ -3,8 +3,9 @@
 // drafted, and one of the header, which includes the body's hash and the hash of the record before. So a
 // replaced, moved, repeated or missing record breaks the chain, and the log thread hashes a few bytes a
 // record, whatever its size. (Over a body of 80 KiB SHA-256 takes 47 µs, CRC32C in JavaScript 75.)
+
+import { crc32c } from "node:zlib";
 import { sameBytes } from "#lib/base/bytes.ts";
-import { crc32c } from "#lib/base/crc32c.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { HASH_BYTES, PAGE_BYTES, RECORD_ALIGNMENT, RECORDS_OFFSET, roundUp } from "./layout.ts";
 import { readU64, writeU64 } from "./u64.ts";
@@ -49,7 +50,7 @@ export function sealRecord(record: Uint8Array, link: ChainLink): Uint8Array {
   writeU64(view, SEQUENCE_AT, link.sequence);
   const hash = sha256(record.subarray(PREVIOUS_AT, RECORD_HEADER_BYTES));
   record.set(hash, HASH_AT);
-  view.setUint32(CRC_AT, crc32c(record, COVERED_FROM, RECORD_HEADER_BYTES));
+  view.setUint32(CRC_AT, crc32c(record.subarray(COVERED_FROM, RECORD_HEADER_BYTES)));
   return hash;
 }
 
@@ -61,7 +62,9 @@ export function checkRecord(bytes: Uint8Array, offset: number): RecordCheck {
   if (view.getUint32(0) === 0) return { kind: "blank" };
   if (room < RECORD_HEADER_BYTES) return invalid("the file ends in a record's header");
   if (view.getUint32(0) !== MARKER) return invalid("no record begins here");
-  if (view.getUint32(CRC_AT) !== crc32c(bytes, offset + COVERED_FROM, offset + RECORD_HEADER_BYTES)) {
+  if (
+    view.getUint32(CRC_AT) !== crc32c(bytes.subarray(offset + COVERED_FROM, offset + RECORD_HEADER_BYTES))
+  ) {
     return invalid("the record header's checksum does not match");
   }
   const length = view.getUint32(LENGTH_AT);

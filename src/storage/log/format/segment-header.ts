@@ -1,5 +1,5 @@
 // Page 0 of a segment: identifies the file, and the record of the chain that it continues from.
-import { crc32c } from "#lib/base/crc32c.ts";
+import { crc32c } from "node:zlib";
 import { LogDamageError, LogFormatError } from "../log-errors.ts";
 import { HASH_BYTES, MAX_SEGMENT_BYTES, PAGE_BYTES } from "./layout.ts";
 import { readU64, writeU64 } from "./u64.ts";
@@ -36,7 +36,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   writeU64(view, 24, header.firstSequence);
   writeU64(view, 32, header.oldestSegment);
   page.set(header.previousHash, HASH_AT);
-  view.setUint32(CRC_AT, crc32c(page, 0, CRC_AT));
+  view.setUint32(CRC_AT, crc32c(page.subarray(0, CRC_AT)));
   return page;
 }
 
@@ -48,7 +48,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
 export function decodeSegmentHeader(file: string, page: Uint8Array): SegmentHeader {
   if (page.length < HEADER_BYTES) throw new LogDamageError(file, page.length, "the file ends in its header");
   const view = new DataView(page.buffer, page.byteOffset, page.byteLength);
-  const intact = view.getUint32(CRC_AT) === crc32c(page, 0, CRC_AT);
+  const intact = view.getUint32(CRC_AT) === crc32c(page.subarray(0, CRC_AT));
   if (!intact)
     throw new LogDamageError(file, 0, "the header's checksum does not match, or the file is not a segment");
   if (!MAGIC.every((byte, at) => page[at] === byte))

@@ -4,6 +4,7 @@ import { createReadStream } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { after, test } from "node:test";
 import { createGunzip } from "node:zlib";
@@ -11,7 +12,7 @@ import { capture } from "#apps/cli/commands/debug/capture.ts";
 import { TimeLimit } from "#apps/cli/commands/debug/debug.ts";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
-import { tarEntries } from "#storage/snapshot/tar.ts";
+import { tarFiles } from "#storage/snapshot/tar.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 
@@ -20,8 +21,8 @@ after(() => rm(folder, { recursive: true }));
 
 async function filesIn(archive: string): Promise<Record<string, string>> {
   const files: Record<string, string> = {};
-  for await (const { name, content } of tarEntries(createReadStream(archive).pipe(createGunzip())))
-    files[name] = await text(content);
+  for await (const { name, content } of tarFiles(createReadStream(archive).pipe(createGunzip())))
+    files[name] = await text(Readable.from(content));
   return files;
 }
 

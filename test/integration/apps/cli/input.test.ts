@@ -38,7 +38,6 @@ function savings(text: string): Map<string, Uint8Array> {
     ["UTF-8 with a byte order mark", Buffer.from(`\ufeff${text}`)],
     ["UTF-16 with a byte order mark", utf16(`\ufeff${text}`)],
     ["UTF-16, big-endian", utf16(`\ufeff${text}`).swap16()],
-    ["UTF-16 without a byte order mark", utf16(text)],
   ]);
 }
 

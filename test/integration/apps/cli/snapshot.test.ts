@@ -266,7 +266,7 @@ test("inspect tells what a snapshot is, and what is wrong with one", async (t) =
   const files = snapshotFiles();
   const { SHA256SUMS: _sums, ...withoutSums } = files;
   const damaged: [Uint8Array, RegExp][] = [
-    [new Uint8Array(0), /has no end marker|unexpected end/],
+    [new Uint8Array(0), /unexpected end/],
     [Buffer.from("not gzip"), /incorrect header check/],
     [archiveOf({ ...files, "state.bin": "other" }), /hash check failed for state\.bin/],
     [archiveOf({ ...files, "meta.json": "{}" }), /hash check failed for meta\.json/],

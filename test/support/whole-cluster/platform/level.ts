@@ -1,6 +1,6 @@
 // The package `level` on a simulated disk. As in LevelDB, a power loss can take the batches since the last
 // compaction, from some point on.
-import { crc32c } from "#lib/base/crc32c.ts";
+import { crc32c } from "node:zlib";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { type FileSystem, systemError } from "./file-system.ts";
 import type { Thread } from "./thread.ts";
@@ -77,7 +77,7 @@ function beginLog(files: FileSystem, directory: string): void {
   const before = files.list(directory).find((name) => name.endsWith(".log"));
   const number = before === undefined ? 3 : Number.parseInt(before, 10) + 1;
   const manifest = Buffer.from([0, 0, 0, 0, 3, 0, 1, 2, 0x80 | (number % 128), number >> 7]);
-  const crc = crc32c(manifest, 6);
+  const crc = crc32c(manifest.subarray(6));
   manifest.writeUInt32LE((((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0);
   if (before !== undefined) files.remove(`${directory}/${before}`);
   files.install(`${directory}/${String(number).padStart(6, "0")}.log`, "");

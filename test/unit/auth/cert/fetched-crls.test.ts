@@ -28,7 +28,7 @@ test("reads no CRL of a truncated large PEM file", async () =>
   assert.deepEqual(await readFetchedCrls(utf8(`${crlOf(2)}\n${crlOf(LARGE).slice(0, -40)}`)), []));
 
 test("names the limit for a large file in UTF-16", () =>
-  assert.rejects(readFetchedCrls(Buffer.from(crlOf(LARGE), "utf16le")), /larger than 4 MiB/));
+  assert.rejects(readFetchedCrls(Buffer.from(`\ufeff${crlOf(LARGE)}`, "utf16le")), /larger than 4 MiB/));
 
 function derFileOf(counts: readonly number[], trailer: string): Uint8Array {
   return Buffer.concat([...pemBlocks(counts.map(crlOf).join("\n")).map(({ der }) => der), utf8(trailer)]);

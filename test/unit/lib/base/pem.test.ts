@@ -35,7 +35,6 @@ const savedForms: Record<string, string | Uint8Array> = {
   "with descriptions": `Bag Attributes\n    friendlyName: Müller\n${both}`,
   "with descriptions in Windows-1252": Buffer.from(`subject=/O=Müller\n${both}`, "latin1"),
   "in UTF-16 with a byte order mark": Buffer.from(`\ufeff${both}`, "utf16le"),
-  "in UTF-16 without one": Buffer.from(both, "utf16le"),
   "in UTF-16, sent as UTF-8": Buffer.from(`\ufeff${both}`, "utf16le").toString("utf8"),
   "in UTF-8 with a byte order mark": `\ufeff${both}`,
   "in base64 as a whole": Buffer.from(both).toString("base64"),

@@ -16,7 +16,7 @@ const saved: [string, string | Buffer, string | Buffer, string | Buffer | undefi
   [
     "files that PowerShell wrote",
     Buffer.from(`\ufeff${certificate}`, "utf16le"),
-    Buffer.from(key, "utf16le"),
+    Buffer.from(`\ufeff${key}`, "utf16le"),
     undefined,
   ],
   [

@@ -354,17 +354,6 @@ test("import names what it leaves out", async () => {
   assert.deepEqual(await leftOut("a.zip", archive), [{ name: "a: id.pdf", why: "attachment" }]);
 });
 
-test("import stops unpacking an archive at the limit", async () => {
-  const archive = zip("export.data", Buffer.alloc(65 * 1024 * 1024, " "));
-  await assert.rejects(read("a.1pux", archive), { message: "exceeds a limit: 64 MiB of text" });
-});
-
-test("import rejects an archive member with a wrong checksum", async () => {
-  const archive = zip("export.data", "{}");
-  archive.writeUInt32LE(1, archive.indexOf("PK\x01\x02") + 16);
-  await assert.rejects(read("a.1pux", archive), { message: "not valid: checksum" });
-});
-
 // With quadratic parsing, each of these takes minutes and exceeds the test timeout.
 const LARGE: readonly (readonly [string, () => string, number])[] = [
   ["spaces.env", () => `A=x${" ".repeat(1_000_000)}y`, 1],

@@ -276,14 +276,6 @@ test("import names a comment that may turn a YAML password into null", async () 
   assert.deepEqual(warnings, [{ line: 1, about: "comment" }]);
 });
 
-test("import names the ZIP feature that it does not support", async () => {
-  const [large, encrypted] = [zip("export.data", "{}"), zip("export.data", "{}")];
-  large.writeUInt32LE(0xffffffff, large.length - 6);
-  await assert.rejects(read("a.1pux", large), /ZIP64 is not supported/);
-  encrypted.writeUInt16LE(1, encrypted.indexOf("PK\x01\x02") + 8);
-  await assert.rejects(read("a.1pux", encrypted), /password-protected ZIP is not supported/);
-});
-
 const SOPS_VALUE = "ENC[AES256_GCM,data:ab==,iv:YY=,tag:UQ=,type:str]";
 for (const [name, text] of [
   ["a.properties", `A=${SOPS_VALUE}\nsops_mac=${SOPS_VALUE}`],

@@ -1,8 +1,8 @@
 // A log is opened after a crash, rot or a person has changed its files: it is mended or refused.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { crc32c } from "node:zlib";
 import { utf8 } from "#lib/base/bytes.ts";
-import { crc32c } from "#lib/base/crc32c.ts";
 import { LogDamageError, LogFormatError } from "#storage/log/log-errors.ts";
 import type { SegmentedLog } from "#storage/log/segmented-log.ts";
 import { loseAll } from "#test/simulated-disk/crash-policy.ts";
@@ -211,7 +211,7 @@ test("a file of a newer format version is refused with the advice to upgrade, an
   log.close();
   const header = disk.content(FIRST).slice(0, PAGE);
   new DataView(header.buffer).setUint16(10, 2);
-  new DataView(header.buffer).setUint32(72, crc32c(header, 0, 72));
+  new DataView(header.buffer).setUint32(72, crc32c(header.subarray(0, 72)));
   disk.overwrite(FIRST, 0, header);
   const before = disk.content(FIRST);
   assert.throws(
@@ -229,7 +229,7 @@ test("a file of another kind under a segment's name is refused", () => {
   log.close();
   const header = disk.content(FIRST).slice(0, PAGE);
   new DataView(header.buffer).setUint16(8, 7);
-  new DataView(header.buffer).setUint32(72, crc32c(header, 0, 72));
+  new DataView(header.buffer).setUint32(72, crc32c(header.subarray(0, 72)));
   disk.overwrite(FIRST, 0, header);
   assert.throws(() => openLog(disk), /file kind 7 is not supported/);
 });

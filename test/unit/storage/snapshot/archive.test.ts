@@ -13,7 +13,6 @@ import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
 import { ContentReader } from "#storage/snapshot/content-reader.ts";
 import { readArchive } from "#storage/snapshot/read-archive.ts";
 import { encodeContentHeader } from "#storage/snapshot/state-content.ts";
-import { encodeTarHeader } from "#storage/snapshot/tar.ts";
 import { writeArchive } from "#storage/snapshot/write-archive.ts";
 import type { RawRecord } from "#storage/state/applied-state.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
@@ -25,6 +24,7 @@ import {
   filesAround,
   inChunks,
   storedRecord,
+  tarHeader,
   tarOf,
 } from "#test/snapshot-archive.ts";
 
@@ -88,16 +88,11 @@ const [META, STATE, SUMS, SEALED] = FILES;
 const without = (gone: ArchiveFile) => archiveOf(FILES.filter((file) => file !== gone));
 const changed = (name: string, content: string) =>
   archiveOf(FILES.map((file) => (file[0] === name ? [name, utf8(content)] : file)));
-const withType = (type: string): Uint8Array => {
-  const header = encodeTarHeader({ name: "state.bin", size: 0 }, 0);
-  header[156] = type.charCodeAt(0);
-  const sum = header.reduce((total, byte, at) => total + (at >= 148 && at < 156 ? 32 : byte), 0);
-  header.set(utf8(`${sum.toString(8).padStart(6, "0")}\0 `), 148);
-  return new Uint8Array(gzipSync(concatBytes(header, new Uint8Array(1024))));
-};
+const withType = (type: string) =>
+  gzipSync(concatBytes(tarHeader("state.bin", 0, type), new Uint8Array(1024)));
 
 const BAD: readonly (readonly [id: string, what: string, archive: Uint8Array, message: RegExp])[] = [
-  ["S1", "an empty file", new Uint8Array(0), /has no end marker|unexpected end/],
+  ["S1", "an empty file", new Uint8Array(0), /contains no meta\.json|unexpected end/],
   ["S1", "no archive", utf8("not gzip"), /not a complete gzip stream/],
   ["S2", "no meta.json", without(META), /does not start with meta\.json/],
   ["S2", "no state.bin", without(STATE), /contains no state\.bin/],
@@ -121,12 +116,12 @@ const BAD: readonly (readonly [id: string, what: string, archive: Uint8Array, me
   ],
   ["S7", "a symbolic link", withType("2"), /other than regular files/],
   ["S7", "a device", withType("3"), /other than regular files/],
-  ["S7", "a header that lies", gzipSync(tarOf(FILES).fill(7, 130, 131)), /checksum does not match/],
+  ["S7", "a header that lies", gzipSync(tarOf(FILES).fill(7, 130, 131)), /or damaged/],
   [
     "S7",
     "something behind the end",
     gzipSync(tarOf(FILES, new Uint8Array(2048).fill(1, 1024))),
-    /after its end marker/,
+    /or damaged/,
   ],
   ["CVE-2026-39396, S8", "sums of 2 MB", changed("SHA256SUMS", "x".repeat(2 << 20)), /larger than/],
   [

@@ -9,7 +9,7 @@ import { durationFlag, maybeFlag, namesFlag, textFlag } from "#lib/base/flags/fl
 import { COFFER_VERSION } from "#lib/base/version.ts";
 import type { Json } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import { encodeTarFile, TAR_BLOCK } from "#storage/snapshot/tar.ts";
+import { packTar, type TarFile } from "#storage/snapshot/tar.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
@@ -158,15 +158,14 @@ async function writeJson(folder: string, file: string, value: Json): Promise<voi
 /** Archives and removes the directory. @returns the archive's path */
 async function pack(folder: string): Promise<string> {
   const archive = `${folder}.tar.gz`;
-  const tar = async function* (): AsyncGenerator<Uint8Array> {
+  const files = async function* (): AsyncGenerator<TarFile> {
     for (const file of await readdir(folder)) {
       const path = join(folder, file);
       const { size } = await stat(path);
-      yield* encodeTarFile({ name: `vault-debug/${file}`, size }, Date.now(), createReadStream(path));
+      yield { name: `vault-debug/${file}`, size, content: createReadStream(path) };
     }
-    yield new Uint8Array(2 * TAR_BLOCK);
   };
-  await pipeline(tar, createGzip(), createWriteStream(archive, { mode: 0o600 }));
+  await pipeline(packTar(files(), Date.now()), createGzip(), createWriteStream(archive, { mode: 0o600 }));
   await rm(folder, { recursive: true });
   return archive;
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { crc32c } from "node:zlib";
 import { utf8 } from "#lib/base/bytes.ts";
-import { crc32c } from "#lib/base/crc32c.ts";
 import {
   checkRecord,
   misplacement,
@@ -76,7 +76,7 @@ test("a changed header is rejected even if its checksum matches", () => {
   for (let at = 0; at < RECORD_HEADER_BYTES; at++) {
     const isChecksum = at >= 4 && at < 8;
     const changed = record.with(at, (record[at] ?? 0) ^ 1);
-    new DataView(changed.buffer).setUint32(4, crc32c(changed, 8, RECORD_HEADER_BYTES));
+    new DataView(changed.buffer).setUint32(4, crc32c(changed.subarray(8, RECORD_HEADER_BYTES)));
     assert.equal(checkRecord(changed, 0).kind, isChecksum ? "record" : "invalid", `byte ${at}`);
   }
 });
