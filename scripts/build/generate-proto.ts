@@ -21,7 +21,7 @@ process.chdir(join(import.meta.dirname, "../.."));
 const HOME = "proto/generated";
 const DIGEST = join(HOME, "digest.txt");
 /** What nodes send each other all the time: `protobufjs` encodes it several times as quickly. */
-const BETWEEN_NODES = ["cluster", "forwarding", "raft"];
+const BETWEEN_NODES = ["cluster", "forwarding", "members", "raft"];
 
 const PBJS = "node_modules/protobufjs-cli/bin/pbjs";
 // Each file gets a root of its own (`--root`), or one would overwrite the other's namespace at run time.

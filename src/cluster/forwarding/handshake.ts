@@ -46,6 +46,8 @@ export class CallerHandshake {
   readonly #identities: HandshakeIdentities;
   readonly #prove: Prove;
   readonly #nonce = randomBytes(NONCE_BYTES);
+  /** This side's proof in hexadecimal, once the other side has given its own. */
+  proof = "";
 
   constructor(identities: HandshakeIdentities, prove: Prove) {
     this.#identities = identities;
@@ -63,6 +65,7 @@ export class CallerHandshake {
     const theirs = this.#prove(handshakeMessage("receiver", this.#identities, nonces));
     if (theirs === undefined || !equalSecrets(theirs, proof)) return undefined;
     const own = this.#prove(handshakeMessage("caller", this.#identities, nonces));
+    if (own) this.proof = encodeHex(own);
     return own && encodeHandshake({ proof: own });
   }
 }
@@ -73,7 +76,7 @@ export class ReceiverHandshake {
   readonly #prove: Prove;
   readonly #nowMs: () => number;
   #nonces: HandshakeNonces | undefined;
-  #isProved = false;
+  #acceptedProof: Uint8Array | undefined;
 
   /** @param nowMs this node's monotonic clock, which the caller learns */
   constructor(identities: HandshakeIdentities, prove: Prove, nowMs: () => number) {
@@ -83,13 +86,13 @@ export class ReceiverHandshake {
   }
 
   get isProved(): boolean {
-    return this.#isProved;
+    return this.#acceptedProof !== undefined;
   }
 
   /** The reply; "proved": none is needed; `undefined`: the proof is wrong, or this node is sealed. */
   step(opening: Handshake): Uint8Array | "proved" | undefined {
-    if (opening.format !== FORWARDING_FORMAT || this.#isProved) return undefined;
-    return this.#nonces === undefined ? this.#greet(opening) : this.#check(opening, this.#nonces);
+    if (opening.format !== FORWARDING_FORMAT || this.isProved) return undefined;
+    return this.#nonces === undefined ? this.#greet(opening) : this.#check(opening);
   }
 
   #greet({ nonce }: Handshake): Uint8Array | undefined {
@@ -100,10 +103,17 @@ export class ReceiverHandshake {
     return proof && encodeHandshake({ nonce: nonces.receiver, proof }, { clockMs: this.#nowMs() });
   }
 
-  #check({ proof }: Handshake, nonces: HandshakeNonces): "proved" | undefined {
-    const expected = this.#prove(handshakeMessage("caller", this.#identities, nonces));
-    if (expected === undefined || !equalSecrets(expected, proof)) return undefined;
-    this.#isProved = true;
+  #check({ proof }: Handshake): "proved" | undefined {
+    if (!this.accepts(proof)) return undefined;
+    this.#acceptedProof = proof;
     return "proved";
+  }
+
+  /** Also before the handshake has ended, because a call on another stream can overtake its last message. */
+  accepts(proof: Uint8Array): boolean {
+    const expected =
+      this.#acceptedProof ??
+      (this.#nonces && this.#prove(handshakeMessage("caller", this.#identities, this.#nonces)));
+    return expected !== undefined && equalSecrets(expected, proof);
   }
 }

@@ -1,6 +1,6 @@
 // A node that others cannot connect to hears no leader, but may still reach one. It offers requests to the
 // voters in turn, and stays with the one that executes them. That is safe: a non-leader executes nothing.
-import type { Leader } from "./serve-or-forward.ts";
+import type { Leader } from "./outcome.ts";
 
 export interface LeaderGuessOptions {
   /** This node takes part in the cluster, and knows no leader. */

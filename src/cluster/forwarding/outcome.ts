@@ -1,3 +1,15 @@
+/** The member that requests are forwarded to. */
+export interface Leader {
+  /** Raft ID. */
+  readonly id: number;
+  /** "" while it is not known. */
+  readonly apiAddress: string;
+  /** It has no cluster port, so clients are redirected to it. */
+  readonly isRedirectOnly?: boolean;
+  /** No leader is known, and this voter may be it. */
+  readonly isGuess?: boolean;
+}
+
 /** A response from the leader. The client gets it unchanged. */
 export class RelayedResponse {
   readonly status: number;
@@ -23,7 +35,7 @@ export class Redirection {
   }
 }
 
-/** The leader's version takes no forwarded uploads. Nothing was sent. */
+/** A 0.7.0 leader takes no forwarded uploads. Nothing was sent. */
 export class UploadDeclined extends Error {}
 
 /**
@@ -31,7 +43,7 @@ export class UploadDeclined extends Error {}
  * - `not-executed`: the request was not sent, or was declined. It may be retried.
  * - `not-committed`: the leader was lost, and the log proves that the request had no effect.
  * - `unknown`: it may have reached the leader.
- * - `in-log`: the same, but the request has a ticket, which that leader honors.
+ * - `in-log`: the same, but the request has a ticket.
  */
 export class ForwardError extends Error {
   readonly outcome: "not-executed" | "not-committed" | "unknown" | "in-log";

@@ -28,8 +28,8 @@ export class MembershipChanges {
 
   /**
    * Commits the steps that `decide` returns, and what it wrote, on exactly the members that it was shown. If
-   * they or the records that it read have changed meanwhile, `decide` runs again. So every condition of a change
-   * belongs inside `decide`.
+   * they or the records that it read have changed meanwhile, `decide` runs again. So every condition of a
+   * change belongs inside `decide`.
    * @param decide returns `undefined` when there is nothing to do
    * @param origin the request that causes the change, for the list of lost writes
    * @returns whether a change was committed @throws VaultError, and what `decide` throws

@@ -74,7 +74,8 @@ export class FoundEvents {
     const recent = times.filter((timeMs) => timeMs >= (this.#completeFromMs ?? 0));
     if (recent.length === 0) return;
     const event = shortened(whole);
-    const digest = sha256Text(utf8(JSON.stringify(event)));
+    // Another member's events may have their fields in another order.
+    const digest = sha256Text(utf8(JSON.stringify(event, Object.keys(event).sort())));
     const known = this.#byDigest.get(digest);
     if (known) for (const timeMs of recent) known.times.push(timeMs);
     else this.#byDigest.set(digest, { event, times: recent });

@@ -37,8 +37,6 @@ export interface Request {
   operation: Operation;
   /** A read that came as HEAD. */
   isHead?: true;
-  /** Another node only checks whether the client may do this, before it reads the body. */
-  admits?: "update" | "patch";
   /** From the standby that forwarded the request. */
   ticket?: Ticket | undefined;
   /**
@@ -46,8 +44,6 @@ export interface Request {
    * token's record after that use.
    */
   consumedUse?: Uint8Array | undefined;
-  /** A JSON query from another node to this one (apps/server/request/forwarding/member-request.ts). */
-  question?: string;
   /** The path and query as the client sent them, for signatures and the query of a write. */
   target?: string;
   /** Normalized, without `v1/` or a leading slash. Ends in `/` for a list. */

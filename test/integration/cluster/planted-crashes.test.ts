@@ -10,7 +10,7 @@ import { until } from "#test/until.ts";
 
 const IS_POISON = 'request.path.includes("poison")';
 const SITES = {
-  handler: { after: "serveAsLeader(request, sender) {", when: IS_POISON },
+  handler: { after: "serve(request, sender) {", when: IS_POISON },
   standbyRead: { after: "async readAsFollower(incoming) {", when: 'incoming.path.includes("poison")' },
   // Every node that runs a request starts an attempt, so a second run anywhere would show.
   anyRun: { after: "runConsistently() {", when: 'this.request.path.includes("poison")' },

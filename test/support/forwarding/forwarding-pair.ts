@@ -3,10 +3,10 @@ import { Duplex } from "node:stream";
 import { Server } from "@grpc/grpc-js";
 import { LeaderLinks, type LeaderLinksOptions } from "#cluster/forwarding/caller/leader-links.ts";
 import type { Prove } from "#cluster/forwarding/handshake.ts";
-import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import { type Leader, RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
-import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
+import type { MemberService } from "#cluster/membership/network/member-port.ts";
 import { certificatePin, type NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
 import { PinnedListener } from "#cluster/membership/network/pinned-listener.ts";
@@ -23,7 +23,8 @@ const RECEIVER = 22;
 const clock: Clock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
 
 export interface ForwardingPairOptions {
-  serve(request: Request): MaybePromise<ForwardedResponse>;
+  serve(request: Request, encoded: Uint8Array): MaybePromise<ForwardedResponse>;
+  methods?(streams: ForwardingService): MemberService;
   callerProves?: Prove;
   receiverProves?: Prove;
   maxBytes?: number;
@@ -47,6 +48,8 @@ export interface ForwardingPair extends AsyncDisposable {
   readonly silences: number[];
   /** How long each sign of life took; undefined: there was none. */
   readonly echoes: (number | undefined)[];
+  /** Another connection with the caller's certificate. */
+  dial(): Promise<Duplex>;
   /** Tells the caller which node leads. */
   lead(by: Leader | undefined): void;
   /** Tells the caller which nodes may lead next. */
@@ -92,17 +95,18 @@ export async function aForwardingPair(options: ForwardingPairOptions): Promise<F
   const leader = { id: RECEIVER, apiAddress: "http://127.0.0.2:8200" };
   let leading: Leader | undefined = leader;
   let successors: readonly Leader[] = [];
+  const dial = () =>
+    dialPinned(
+      { host: "127.0.0.1", port, pins: [receiver.pin] },
+      { credentials: caller, timeoutMs: 20_000, wallMs: Date.now() },
+    );
   const links = new LeaderLinks({
     leader: () => leading,
     successors: () => successors,
     connect: () => ({
       dial: async () => {
         dialled++;
-        const socket = await dialPinned(
-          { host: "127.0.0.1", port, pins: [receiver.pin] },
-          { credentials: caller, timeoutMs: 20_000, wallMs: Date.now() },
-        );
-        return freezable(socket, () => isFrozen);
+        return freezable(await dial(), () => isFrozen);
       },
       ends: { caller: CALLER, receiver: RECEIVER, callerPin: caller.pin },
     }),
@@ -116,6 +120,7 @@ export async function aForwardingPair(options: ForwardingPairOptions): Promise<F
   });
   return {
     links,
+    dial,
     leader,
     rejections,
     losses,
@@ -185,6 +190,7 @@ async function receive(
     rejected: (_caller, reason) => rejections.push(reason),
   });
   service.addTo(members);
+  options.methods?.(service).addTo(members);
   const listener = new PinnedListener({
     address: { host: "127.0.0.1", port: 0 },
     isShared: false,

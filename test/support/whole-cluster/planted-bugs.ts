@@ -14,7 +14,7 @@ function bug(name: string, story: string, ...patches: Patch[]): PlantedBug {
   return { name, story, patches };
 }
 
-const FORWARDING = "cluster/forwarding/serve-or-forward";
+const FORWARDING = "apps/server/request/forwarding/forwarder";
 
 export const CLUSTER_BUGS: readonly ClusterBug[] = [
   bug(
@@ -41,7 +41,7 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
   bug(
     "standby reads unconfirmed",
     "a standby reads its own state without asking the leader",
-    patch("apps/server/request/forwarding/standby-reads", "if (await gate())", "if (true)"),
+    patch("apps/server/request/forwarding/standby-reads", "if (await consensus.followerGate())", "if (true)"),
   ),
   bug(
     "leader reads unconfirmed",

@@ -4,24 +4,16 @@ import type { NodeFindings } from "#core/activity/activity-path.ts";
 import type { ActivityQuery } from "#core/activity/activity-query.ts";
 import type { GapReason, LogFindings } from "#core/activity/found-events.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
-import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
-import { queryMember } from "./forwarding/member-request.ts";
-import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
+import type { MemberLinks } from "./forwarding/member-links.ts";
 import type { KeyThreads } from "./key-threads.ts";
-
-export interface ActivityRequest {
-  readonly kind: "activity";
-  readonly query: ActivityQuery;
-}
 
 export interface ActivitySearchOptions {
   readonly data: Pick<RequestThreadData, "record">;
-  readonly thread: Pick<CoreResources, "clock">;
   readonly peers: Pick<ClusterEndpoint, "members">;
-  readonly forwarding: Pick<RequestForwarding, "self" | "forward">;
+  readonly links: Pick<MemberLinks, "self" | "calls">;
   readonly audit: Pick<AuditBroker, "logs">;
   readonly keyThreads: Pick<KeyThreads, "searchLog">;
 }
@@ -42,8 +34,8 @@ export class ActivitySearch {
 
   /** Never rejects. */
   async everywhere(query: ActivityQuery): Promise<NodeFindings[]> {
-    const { data, peers, forwarding } = this.#options;
-    const others = peers.members.members.filter(({ incarnation }) => incarnation !== forwarding.self);
+    const { data, peers, links } = this.#options;
+    const others = peers.members.members.filter(({ incarnation }) => incarnation !== links.self);
     // First, so that a query that ends its node reaches no other.
     const own = { ...(await this.here(query)), node: data.record.nodeId };
     return [own, ...(await Promise.all(others.map((member) => this.#ask(member, query))))];
@@ -74,18 +66,11 @@ export class ActivitySearch {
     }
   }
 
-  async #ask(
-    { nodeId, incarnation, apiAddr, isSealed }: MemberView,
-    query: ActivityQuery,
-  ): Promise<NodeFindings> {
-    const { forwarding, thread } = this.#options;
+  async #ask({ nodeId, incarnation, isSealed }: MemberView, query: ActivityQuery): Promise<NodeFindings> {
     if (isSealed) return { node: nodeId, ...nothing("sealed") };
-    const question: ActivityRequest = { kind: "activity", query };
-    const untilMs = thread.clock.monotonicMs() + TIMEOUT_MS;
     try {
-      const to = { id: incarnation, apiAddress: apiAddr };
-      const response = await queryMember(forwarding, thread.clock, { to, question, untilMs });
-      return { ...(response as LogFindings), node: nodeId };
+      const found = await this.#options.links.calls.call(incarnation, "SearchActivity", query, TIMEOUT_MS);
+      return { ...found, node: nodeId };
     } catch {
       return { node: nodeId, ...nothing("unreachable") };
     }

@@ -22,8 +22,8 @@ import { Rpc } from "../links/rpc.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { systemClock } from "../system-clock.ts";
 
-/** Large enough: forwarded requests are sent in parts. */
-const MAX_MESSAGE_BYTES = 1024 * 1024;
+/** Forwarded requests are sent in parts, but an activity query can name every namespace. */
+const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
 
 export interface ClusterEndpointOptions {
   readonly data: Pick<RequestThreadData, "dataDirectory" | "addresses" | "memory">;

@@ -1,6 +1,7 @@
 // Large bodies use memory and keep a request thread busy. So the permissions of the sender and the size limit
 // of the path are checked before a large body is read.
 
+import { encodeRequest } from "#cluster/forwarding/wire/forwarded-request.ts";
 import { isAuthorized, rejectionOf } from "#core/model/authorize.ts";
 import { nowOrAfterLoading, withPoliciesLoaded } from "#core/model/policies-loading.ts";
 import type { Principal } from "#core/model/principal.ts";
@@ -20,7 +21,8 @@ import { isAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { BodyBudgets } from "../main/resource-plan.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
-import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
+import type { MemberLinks } from "./forwarding/member-links.ts";
+import { ResendGuard } from "./forwarding/resend-limits.ts";
 import type { ServerServices } from "./server-services.ts";
 
 export interface LargeBodiesOptions {
@@ -45,6 +47,7 @@ export interface LargeBodiesOptions {
 
 /** Size of a body in addition to the stored data: names, whitespace and options. */
 const AROUND_BYTES = 64 * 1024;
+const ADMISSION_TIMEOUT_MS = 30_000;
 const MAY_BE_OUTDATED: ReadonlySet<ErrorCode> = new Set(["permission_denied", "unsupported_path"]);
 
 export class LargeBodies implements LargeBodyRules {
@@ -148,11 +151,11 @@ interface Judges {
   readonly host: QueueHost;
   readonly thread: CoreResources;
   readonly parts: Pick<ServerServices, "nodeRoutes" | "router" | "tokens" | "pipeline">;
-  readonly forwarding: Pick<RequestForwarding, "admits">;
+  readonly links: MemberLinks;
 }
 
 /** The rules of a request thread, for all listeners. */
-export function largeBodiesOf({ data, thread, parts, forwarding, host }: Judges): LargeBodies {
+export function largeBodiesOf({ data, thread, parts, links, host }: Judges): LargeBodies {
   const { consensus, logTimeMs, barrier } = thread;
   const { nodeRoutes, router, tokens, pipeline } = parts;
   return new LargeBodies({
@@ -163,11 +166,26 @@ export function largeBodiesOf({ data, thread, parts, forwarding, host }: Judges)
     findRoute: ({ namespace, path }) => nodeRoutes.find(path) ?? router.find(namespace, path),
     isSealed: () => barrier.isSealed,
     readGate: () => consensus.readGate(),
-    leaderAdmits: (request) => forwarding.admits(request),
+    leaderAdmits: (request) => leaderAdmits(links, request),
     place: (request) => pipeline.place(request),
     identify: (request) => tokens.identify(request, logTimeMs()),
     reject: (request, rejection) => pipeline.reject(request, rejection),
   });
+}
+
+/** @returns undefined: undecided @throws VaultError if the leader has crashed meanwhile */
+async function leaderAdmits(links: MemberLinks, request: Request): Promise<boolean | undefined> {
+  const { leader, calls } = links;
+  if (!leader || leader.isRedirectOnly) return undefined;
+  const query = {
+    request: encodeRequest({ ...request, operation: request.operation === "patch" ? "patch" : "update" }),
+  };
+  const verdict = await new ResendGuard(links)
+    .attempt(leader.id, () => calls.call(leader.id, "Admits", query, ADMISSION_TIMEOUT_MS))
+    .catch((error: unknown) => {
+      if (error instanceof VaultError) throw error;
+    });
+  return verdict?.isAdmitted;
 }
 
 /** The bytes of a request's parameters as they came. */

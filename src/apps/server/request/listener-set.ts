@@ -41,7 +41,7 @@ export interface ListenerSetOptions {
   nodeHeaders: Readonly<Record<string, string>>;
   /** The log level of completed requests; `undefined`: not logged. */
   requestsLevel: LogLevel | undefined;
-  life: Pick<RequestHandler, "serve" | "upgrade">;
+  handler: Pick<RequestHandler, "serve" | "upgrade">;
   paths: DeclaredPaths;
   readonly admission: ThreadAdmission;
   readonly largeBodies: LargeBodyRules;
@@ -205,7 +205,7 @@ class RunningListener {
   }
 
   #makeApi(config: ListenerConfig): VaultApi {
-    const { life, paths, largeBodies, admission } = this.#options;
+    const { handler, paths, largeBodies, admission } = this.#options;
     const { redaction, limits } = config;
     const redacts = Object.values(redaction).includes(true);
     return new VaultApi({
@@ -221,7 +221,7 @@ class RunningListener {
       paths,
       handle: (request) => {
         if (redacts) request.redaction = redaction;
-        return life.serve(request, this.#access);
+        return handler.serve(request, this.#access);
       },
       largeBodies,
       admission,
@@ -229,10 +229,11 @@ class RunningListener {
   }
 
   #webSockets(): UpgradeOptions {
-    const { life } = this.#options;
+    const { handler } = this.#options;
     return {
       serves: servesWebSocket,
-      upgrade: (incoming) => upgrade(this.#api, incoming, (request) => life.upgrade(request, this.#access)),
+      upgrade: (incoming) =>
+        upgrade(this.#api, incoming, (request) => handler.upgrade(request, this.#access)),
     };
   }
 
@@ -252,7 +253,7 @@ class RunningListener {
 
   readonly #metrics: ExchangeHandler = (exchange) =>
     this.#api.respond(exchange, "sys/metrics", (request) =>
-      this.#options.life.serve(request, this.#access, true),
+      this.#options.handler.serve(request, this.#access, true),
     );
 }
 

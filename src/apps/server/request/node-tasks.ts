@@ -108,7 +108,7 @@ export class NodeTasks {
 
   #startLeaderTasks(admission: BackgroundTask, schedules: SnapshotSchedules): LeaderTaskRunner {
     const { data, peers, core } = this.#options;
-    const { thread, parts, audit, telemetry, node, verifier, membership, forwarding, plugins } = core;
+    const { thread, parts, audit, telemetry, node, verifier, membership, links, plugins } = core;
     const autopilot = new Autopilot({
       thread,
       cluster: peers,
@@ -128,7 +128,7 @@ export class NodeTasks {
       audit,
       telemetry,
       autopilot,
-      holders: forwarding,
+      holders: links,
       selfInit: selfInitTask(data, core),
       plugins: plugins.serve({ thread, parts, cluster }),
     });

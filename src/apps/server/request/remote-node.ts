@@ -23,7 +23,7 @@ import type { RequestThreadData } from "../main/thread-data.ts";
 import { pause } from "../system-clock.ts";
 import { tryAudit } from "./audit.ts";
 import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
-import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
+import type { MemberLinks } from "./forwarding/member-links.ts";
 
 /** Far below a probe's timeout: an unreachable collector must not fail the liveness probe. */
 const FIRST_AUDIT_MS = 250;
@@ -35,7 +35,7 @@ export interface RemoteNodeOptions {
   main: Rpc<MainMethods>;
   members: Pick<ClusterMembers, "member">;
   verifier: Pick<MemberVerifier, "isGenuine">;
-  forwarding: Pick<RequestForwarding, "reaches">;
+  links: Pick<MemberLinks, "reaches">;
   confirmed: Pick<ConfirmedState, "withoutLeader">;
 }
 
@@ -92,7 +92,7 @@ export class RemoteNode implements NodePort, JoiningPort {
       isSelf,
       apiAddress: isSelf ? this.facts.apiAddress : (leads?.apiAddr ?? ""),
       isReachable:
-        isSelf || leads?.redirectAddr !== undefined || this.#options.forwarding.reaches(status.get("leader")),
+        isSelf || leads?.redirectAddr !== undefined || this.#options.links.reaches(status.get("leader")),
       clusterAddress: isSelf ? this.facts.clusterAddress : leads ? `https://${leads.clusterAddr}` : "",
       heardMsAgo: isSelf ? undefined : this.#leaderHeardMsAgo(),
       activeSinceMs: isSelf ? status.get("leaderSinceMs") : 0,

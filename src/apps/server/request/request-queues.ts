@@ -2,6 +2,7 @@
 // clients with a token go first, and other writes while commits or the stream to the leader lag.
 
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { PROBE_PATHS } from "#lib/http/admission/probe-paths.ts";
 import {
   AdmissionQueue,
   type Applicant,
@@ -14,7 +15,7 @@ import type { QueueHost } from "#lib/queues/queue-host.ts";
 import type { QueueName } from "#lib/queues/queue-observer.ts";
 import { MAX_WAIT_MS } from "#lib/queues/waiting-line.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { MAX_FORWARDED_CALLS } from "./forwarding/request-forwarding.ts";
+import { MAX_FORWARDED_CALLS } from "./forwarding/member-links.ts";
 import { sizeOf } from "./large-bodies.ts";
 
 /** With this many uncommitted writes, further ones wait. Each mount still runs a few. */
@@ -151,4 +152,9 @@ function contentBytes(request: Request): number {
       (sum, name) => sum + name.length + (headers.get(name)?.length ?? 0),
       path.length + sizeOf(request),
     );
+}
+
+/** Such a request waits in no queue. */
+export function isUrgent({ path, isFromNode }: Request): boolean {
+  return isFromNode === true || PROBE_PATHS.has(path);
 }

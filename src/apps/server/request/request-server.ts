@@ -1,6 +1,5 @@
 // Passes requests of clients and other members to this thread's core, and runs the node's tasks.
 
-import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import {
@@ -24,8 +23,10 @@ import { AuditWatch } from "./audit.ts";
 import { NodeConditions } from "./conditions/node-conditions.ts";
 import { ConfigClients } from "./config-clients/config-clients.ts";
 import { EventDelivery } from "./events/event-delivery.ts";
+import { Forwarder } from "./forwarding/forwarder.ts";
 import { serveMembers } from "./forwarding/serve-for-member.ts";
 import { type LargeBodies, largeBodiesOf } from "./large-bodies.ts";
+import { LeaderRequests } from "./leader-requests.ts";
 import { NodeTasks } from "./node-tasks.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { RequestQueues } from "./request-queues.ts";
@@ -68,12 +69,12 @@ function requestQueuesOf(
 }
 
 export class RequestServer {
-  readonly life: RequestHandler;
+  readonly handler: RequestHandler;
   readonly admission: ThreadAdmission;
   readonly queues: RequestQueues;
   readonly largeBodies: LargeBodies;
-  /** Serves the requests that other members forward. */
-  readonly ofMembers: ForwardingService;
+  /** Serves the requests that other members forward, and their calls. */
+  readonly ofMembers: ReturnType<typeof serveMembers>;
   /** Stores the root key as the seal of this node's site has wrapped it. */
   readonly storeSiteRootKey: ReturnType<typeof siteRootKeyWrites>;
   /** On the first thread only. */
@@ -87,27 +88,16 @@ export class RequestServer {
   readonly #nodeTasks: NodeTasks | undefined;
 
   constructor(core: ThreadCore, { data, peers }: Pick<ThreadCoreOptions, "data" | "peers">) {
-    const { thread, parts, members, verifier, forwarding, confirmed, snapshots, audit, lastUses } = core;
+    const { thread, parts, members, verifier, confirmed, audit, lastUses } = core;
     const events = new EventDelivery({ thread, tokens: parts.tokens, members, verifier });
     const configClients = new ConfigClients(thread, () => verifier.addresses ?? [], data.facts);
-    const { countStale } = core;
-    const serving = {
-      data,
-      thread,
-      parts,
-      forwarding,
-      confirmed,
-      countStale,
-      snapshots,
-      events,
-      configClients,
-    };
     this.admission = core.admission;
-    this.queues = requestQueuesOf(core, data);
-    const life = new RequestHandler({ ...serving, queues: this.queues });
-    const largeBodies = largeBodiesOf({ data, thread, parts, forwarding, host: this.admission });
-    this.ofMembers = serveMembers({ ...core, largeBodies, admission: this.admission, life });
-    const askAsNode = requestsOfNode(life, thread, data.addresses);
+    const queues = requestQueuesOf(core, data);
+    const leaderRequests = new LeaderRequests({ thread, parts, queues });
+    const forwarder = new Forwarder({ ...core, data, leaderRequests, queues });
+    const largeBodies = largeBodiesOf({ ...core, data, host: core.admission });
+    this.ofMembers = serveMembers({ ...core, largeBodies, leaderRequests });
+    const askAsNode = requestsOfNode(forwarder, thread, data.addresses);
     const writeAsNode = internalWrites(askAsNode);
     lastUses.begin(lastUseWrites(thread, writeAsNode));
     this.storeSiteRootKey = siteRootKeyWrites(thread, writeAsNode);
@@ -118,7 +108,8 @@ export class RequestServer {
     this.#core = core;
     this.#events = events;
     this.#configClients = configClients;
-    this.life = life;
+    this.handler = new RequestHandler({ thread, parts, forwarder, events, configClients, confirmed });
+    this.queues = queues;
     this.largeBodies = largeBodies;
   }
 
@@ -156,11 +147,11 @@ export class RequestServer {
   }
 
   async close(): Promise<void> {
-    const { forwarding, verifier, loaded, plugins, lastUses, telemetry, audit, keyThreads } = this.#core;
+    const { links, verifier, loaded, plugins, lastUses, telemetry, audit, keyThreads } = this.#core;
     const renewals = this.#nodeTasks?.endRenewals();
     this.conditions?.close();
     this.#core.confirmed.close();
-    forwarding.close();
+    links.close();
     await renewals;
     verifier.close();
     loaded.close();

@@ -2,16 +2,16 @@
 // no token, since unsealed members have proved to each other that they have the barrier's keys.
 import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
-import { type Outcome, writeOutcome } from "#http-api/write-response.ts";
+import { writeOutcome } from "#http-api/write-response.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { Parameter, Request } from "#sdk/logical/request.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
+import type { Forwarder } from "./forwarding/forwarder.ts";
 
 /** Longer than an election. */
 const TIMEOUT_MS = 30_000;
@@ -35,14 +35,14 @@ export function ownConnection({ clusterAddr }: Pick<ClusterAddresses, "clusterAd
 
 /** @param node where its address is for the audit log */
 export function requestsOfNode(
-  life: { serveOwn(request: Request): MaybePromise<Outcome> },
+  forwarder: Forwarder,
   { monotonicMs }: Pick<CoreResources, "monotonicMs">,
   node: Pick<ClusterAddresses, "clusterAddr">,
 ): NodeRequester {
   const own = ownConnection(node);
   return async ({ operation, path, parameters, connection = own }) => {
     const untilMs = monotonicMs() + TIMEOUT_MS;
-    const outcome = await life.serveOwn({
+    const outcome = await forwarder.handle({
       id: randomUuid(),
       operation,
       path,

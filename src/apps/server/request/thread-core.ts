@@ -36,7 +36,6 @@ import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import { openSeal } from "../main/open-seals.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
-import { meterStaleReads } from "../observability/metrics/stale-reads.ts";
 import { RequestInstruments } from "../observability/threads/request-instruments.ts";
 import { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import { pauseWith } from "../system-clock.ts";
@@ -51,9 +50,9 @@ import { CallWatch } from "./conditions/call-watch.ts";
 import { ClusterConditions } from "./conditions/cluster-conditions.ts";
 import { createCrashGuard } from "./crash-guard-wiring.ts";
 import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
-import { SiteSteps } from "./forwarding/failover-steps.ts";
-import { RequestForwarding } from "./forwarding/request-forwarding.ts";
+import { MemberLinks } from "./forwarding/member-links.ts";
 import { KeyThreads } from "./key-threads.ts";
+import { SiteSteps } from "./members/failover-steps.ts";
 import { createMembership } from "./membership-parts.ts";
 import { mountCode } from "./mount-code.ts";
 import { serverCloudAccess } from "./own-cloud-identity.ts";
@@ -149,19 +148,19 @@ export function createThreadCore(options: ThreadCoreOptions) {
 
   // Cluster membership.
   const { verifier, membership } = createMembership(thread, options);
-  const forwarding = new RequestForwarding({ data, thread, peers, verifier, meter: instruments.forwards });
-  const siteSteps = new SiteSteps({ thread, main, peers, forwarding });
+  const links = new MemberLinks({ data, thread, peers, verifier, meter: instruments.forwards });
+  const siteSteps = new SiteSteps({ thread, main, peers, links });
   const failover = new Failover({ data, thread, cluster: peers, verifier, steps: siteSteps });
   const audit = createAuditBroker(thread, data, instruments.audit);
-  const confirmed = confirmedStateOf(thread, data, { audit, forwarding });
-  const node = new RemoteNode({ data, thread, audit, main, members, verifier, forwarding, confirmed });
+  const confirmed = confirmedStateOf(thread, data, { audit, links });
+  const node = new RemoteNode({ data, thread, audit, main, members, verifier, links, confirmed });
 
   /** Changed by SIGHUP. */
   const auditRules = { ...data.audit };
-  const activity = new ActivitySearch({ data, thread, peers, forwarding, audit, keyThreads });
-  const figures = new ClusterFigures({ thread, main, peers, forwarding });
+  const activity = new ActivitySearch({ data, peers, links, audit, keyThreads });
+  const figures = new ClusterFigures({ main, peers, links });
   const telemetry = new RequestTelemetry({ data, main, thread, instruments, audit, verifier, figures });
-  const conditions = new ClusterConditions({ thread, main, membership, forwarding });
+  const conditions = new ClusterConditions({ thread, main, membership, links });
   const calls = new CallWatch(thread, main);
   const lastUses = new LastUses(thread);
 
@@ -181,9 +180,8 @@ export function createThreadCore(options: ThreadCoreOptions) {
     ...createCrashGuard({ thread, data, peers, conditions }),
     keyThreads,
     verifier,
-    forwarding,
+    links,
     confirmed,
-    countStale: meterStaleReads(instruments.meter),
     siteSteps,
     figures,
     snapshots,

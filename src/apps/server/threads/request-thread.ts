@@ -58,7 +58,7 @@ const methods: RequestMethods = {
   },
   rebalance: () => {
     listeners.rebalance();
-    server.ofMembers.rebalance();
+    server.ofMembers.streams.rebalance();
   },
   threadsChanged: ({ running }) => {
     core.thread.cache.resize(cacheBytesOf(data.plan, running));
@@ -73,7 +73,8 @@ const methods: RequestMethods = {
     });
   },
   listen: async () => {
-    await peers.listen([server.ofMembers, snapshotFileService(core.places.filesOf(core.places.self))]);
+    const { streams, methods } = server.ofMembers;
+    await peers.listen([streams, methods, snapshotFileService(core.places.filesOf(core.places.self))]);
     return listeners.listen();
   },
   commitInit: (made) => core.node.commitInit(made),
@@ -86,7 +87,7 @@ const methods: RequestMethods = {
   },
   credentialsChanged: async () => {
     peers.setCredentials(await openCredentials(data.dataDirectory, data.record.nodeId));
-    core.forwarding.renewLinks();
+    core.links.renewLinks();
   },
   readMeter: () => core.telemetry.read(server.conditions?.beforeScrape()),
   readConditions: (scope) => {
@@ -99,7 +100,11 @@ const methods: RequestMethods = {
   openHandoverGate: () => core.parts.pipeline.handover.open(),
   drain: async ({ deadlineMs }) => {
     server.endStreams();
-    await Promise.all([listeners.close(deadlineMs), server.closeKmip(), server.ofMembers.leave(deadlineMs)]);
+    await Promise.all([
+      listeners.close(deadlineMs),
+      server.closeKmip(),
+      server.ofMembers.streams.leave(deadlineMs),
+    ]);
     await peers.close();
     await server.close();
     await store.current.close();
@@ -137,7 +142,7 @@ const listeners = new ListenerSet({
   nodeHeaders: data.nodeHeaders,
   requestsLevel: data.requestsLevel,
   telemetry: core.telemetry,
-  life: server.life,
+  handler: server.handler,
   paths: core.parts.paths,
   admission: server.admission,
   largeBodies: server.largeBodies,

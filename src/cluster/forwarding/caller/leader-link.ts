@@ -2,7 +2,7 @@
 import type { Duplex } from "node:stream";
 import type { Clock } from "#lib/base/clock.ts";
 import { peerTimeout } from "#raft/grpc/peer-timeout.ts";
-import { type GrpcCall, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
+import { type GrpcCall, GrpcSession, type UnaryResult } from "#raft/grpc/wire/grpc-session.ts";
 import { CallerHandshake, type HandshakeIdentities, type Prove } from "../handshake.ts";
 import { ForwardError, type RelayedResponse, UploadDeclined } from "../outcome.ts";
 import { decodeResponse } from "../wire/forwarded-response.ts";
@@ -11,6 +11,7 @@ import {
   encodeParts,
   encodeUpload,
   FORWARDING_PATH,
+  PROOF_METADATA,
   type ReceivedMessage,
   ReceiverClock,
 } from "../wire/message-codec.ts";
@@ -42,15 +43,13 @@ export interface LeaderLinkOptions {
 export interface OutgoingCall {
   readonly bytes: Uint8Array;
   readonly remainingMs: () => number;
-  /** A query about the member itself, served whether or not it leads. */
-  readonly isQuestion?: boolean;
+  /** The member serves it whether or not it leads. */
+  readonly isForAnyMember?: boolean;
   readonly hasTicket?: boolean;
-  /** It has already consumed a use of its token. */
-  readonly isResumed?: boolean;
   readonly rawBody?: AsyncIterable<Uint8Array> | undefined;
 }
 
-interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion" | "hasTicket" | "isResumed"> {
+interface Call extends Pick<OutgoingCall, "remainingMs" | "isForAnyMember" | "hasTicket"> {
   /** The whole request was written to the connection, so it may be executed. */
   isSent: boolean;
   readonly upload: UploadSender | undefined;
@@ -68,6 +67,9 @@ export class LeaderLink {
   #early: [number, Uint8Array][] = [];
   readonly #receiverClock = new ReceiverClock();
   #heardAtMs = 0;
+  /** Settles with this side's proof when the handshake ends; `undefined`: the link has closed. */
+  readonly #proof = Promise.withResolvers<string | undefined>();
+  #methodCalls = 0;
   #next = 1;
   #session: GrpcSession | undefined;
   #stream: GrpcCall | undefined;
@@ -76,8 +78,6 @@ export class LeaderLink {
   #watch: PingMonitor | undefined;
   #onEcho: LeaderLinkOptions["onEcho"] | undefined;
   #provedAtMs: number | undefined;
-  #writesReceipts = false;
-  #resumesUses = false;
   #takesUploads = false;
   #isClosed = false;
   /** The leader is stopping, but still responds to the requests that it has. */
@@ -106,21 +106,20 @@ export class LeaderLink {
   }
 
   get calls(): number {
-    return this.#calls.size;
+    return this.#calls.size + this.#methodCalls;
   }
 
   /** Whether there are calls that only a leader serves. */
   get hasRequests(): boolean {
-    return this.#calls.values().some(({ isQuestion }) => !isQuestion);
+    return this.#calls.values().some(({ isForAnyMember }) => !isForAnyMember);
   }
 
   /** @throws ForwardError, UploadDeclined, or the error of `rawBody`, in its promise */
   call({
     bytes,
     remainingMs,
-    isQuestion = false,
+    isForAnyMember = false,
     hasTicket = false,
-    isResumed = false,
     rawBody,
   }: OutgoingCall): Promise<RelayedResponse> {
     if (this.isClosed) return Promise.reject(new ForwardError("not-executed", "the connection is closed"));
@@ -132,9 +131,8 @@ export class LeaderLink {
     const response = new Promise<RelayedResponse>((resolve, reject) => {
       this.#calls.set(call, {
         remainingMs,
-        isQuestion,
+        isForAnyMember,
         hasTicket,
-        isResumed,
         isSent: false,
         upload,
         resolve,
@@ -144,6 +142,26 @@ export class LeaderLink {
       else this.#send(this.#sender, call, bytes);
     });
     return upload ? response.finally(() => upload.close()) : response;
+  }
+
+  /** Calls a unary method once both ends have proved themselves. @throws ForwardError if nothing was sent */
+  async callMethod(path: string, request: Uint8Array, timeoutMs: number): Promise<UnaryResult> {
+    const late = Promise.withResolvers<undefined>();
+    const timer = setTimeout(() => late.resolve(undefined), timeoutMs);
+    this.#methodCalls++;
+    try {
+      const proof = await Promise.race([this.#proof.promise, late.promise]);
+      if (!proof || !this.#session) throw new ForwardError("not-executed", "the member cannot be reached");
+      const options = {
+        metadata: { [PROOF_METADATA]: proof },
+        maxMessageBytes: this.#options.limits.maxBytes,
+      };
+      return await this.#session.unary(path, request, late.promise, options);
+    } finally {
+      clearTimeout(timer);
+      this.#methodCalls--;
+      if (this.#isLeaving && this.calls === 0) this.#close("the leader is shutting down");
+    }
   }
 
   #uploadOf(call: number, body: AsyncIterable<Uint8Array>): UploadSender {
@@ -220,28 +238,27 @@ export class LeaderLink {
   #received(call: GrpcCall, opening: CallerHandshake, message: ReceivedMessage | undefined): void {
     this.#heardAtMs = this.#options.clock.monotonicMs();
     this.#receiverClock.heard(message?.clockMs ?? 0, this.#heardAtMs);
-    if (message?.opening?.writesReceipts) this.#writesReceipts = true;
-    if (message?.opening?.resumesUses) this.#resumesUses = true;
     if (message?.opening?.takesUploads) this.#takesUploads = true;
     if (message === undefined) this.#close("a message cannot be read");
     else if (this.#sender !== undefined) this.#takeAll(message);
-    else this.#opened(call, message.opening && opening.respond(message.opening));
+    else this.#opened(call, opening, message.opening && opening.respond(message.opening));
   }
 
   #takeAll({ parts, isLeaving, upload }: ReceivedMessage): void {
     if (upload) this.#calls.get(upload.call)?.upload?.want(upload.wantedBytes);
     for (const part of parts) this.#take(part);
     if (isLeaving) this.#isLeaving = true;
-    if (this.#isLeaving && this.#calls.size === 0) this.#close("the leader is shutting down");
+    if (this.#isLeaving && this.calls === 0) this.#close("the leader is shutting down");
   }
 
-  #opened(call: GrpcCall, proof: Uint8Array | undefined): void {
+  #opened(call: GrpcCall, opening: CallerHandshake, proof: Uint8Array | undefined): void {
     if (proof === undefined) {
       this.#close("the other end has not proved that it holds the barrier's keys");
       return;
     }
     this.#cancelTimeout?.();
     call.send(proof);
+    this.#proof.resolve(opening.proof);
     const nowMs = this.#options.clock.monotonicMs();
     this.#provedAtMs = nowMs;
     this.#watch = this.#watchFrom(nowMs);
@@ -258,10 +275,7 @@ export class LeaderLink {
 
   #send(sender: PartSender, id: number, request: Uint8Array): void {
     const call = this.#calls.get(id);
-    if (call?.isResumed && !this.#resumesUses) {
-      this.#calls.delete(id);
-      call.reject(new ForwardError("not-executed", "the leader would charge the token again"));
-    } else if (call?.upload && !this.#takesUploads) {
+    if (call?.upload && !this.#takesUploads) {
       this.#calls.delete(id);
       call.reject(new UploadDeclined());
     } else if (call) sender.push(id, request);
@@ -314,7 +328,7 @@ export class LeaderLink {
       call.reject(new ForwardError("unknown", "the leader's response cannot be read"));
     else if (response.isNotExecuted && !call.upload?.hasBegun)
       call.reject(new ForwardError("not-executed", "the leader did not execute it", response.response));
-    else if (call.hasTicket && this.#writesReceipts && isOutcomeUnknown(response.response))
+    else if (call.hasTicket && isOutcomeUnknown(response.response))
       call.reject(new ForwardError("in-log", "the leader does not know the outcome", response.response));
     else call.resolve(response.response);
   }
@@ -334,11 +348,12 @@ export class LeaderLink {
   #close(reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#proof.resolve(undefined);
     this.#cancelTimeout?.();
     this.#sender?.close();
     this.#session?.destroy();
     for (const { isSent, hasTicket, reject } of this.#calls.values()) {
-      const ifSent = hasTicket && this.#writesReceipts ? "in-log" : "unknown";
+      const ifSent = hasTicket ? "in-log" : "unknown";
       reject(new ForwardError(isSent ? ifSent : "not-executed", reason));
     }
     this.#calls.clear();

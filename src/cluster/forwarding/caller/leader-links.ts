@@ -5,8 +5,7 @@ import type { Clock } from "#lib/base/clock.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { HandshakeIdentities, Prove } from "../handshake.ts";
-import { ForwardError, type RelayedResponse } from "../outcome.ts";
-import type { Leader } from "../serve-or-forward.ts";
+import { ForwardError, type Leader, type RelayedResponse } from "../outcome.ts";
 import { encodeRequest } from "../wire/forwarded-request.ts";
 import { LeaderLink, type LeaderLinkOptions } from "./leader-link.ts";
 
@@ -97,23 +96,17 @@ export class LeaderLinks {
 
   /** @throws ForwardError in its promise */
   forward(leader: Leader, request: Request): Promise<RelayedResponse> {
+    const { remainingMs = () => Number.POSITIVE_INFINITY, ticket, rawBody } = request;
+    const call = { bytes: encodeRequest(request), remainingMs, hasTicket: ticket !== undefined, rawBody };
+    return this.use(leader, (link) => link.call(call));
+  }
+
+  /** Starts `call` on the link to a member, which is opened if needed. @throws ForwardError in its promise */
+  use<T>(member: Leader, call: (link: LeaderLink) => Promise<T>): Promise<T> {
     this.#busy ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
-    const { remainingMs = () => Number.POSITIVE_INFINITY } = request;
-    const isQuestion = request.question !== undefined;
-    const asked = {
-      bytes: encodeRequest(request),
-      remainingMs,
-      isQuestion,
-      hasTicket: request.ticket !== undefined,
-      isResumed: request.consumedUse !== undefined,
-      rawBody: request.rawBody,
-    };
-    const link = this.#linkTo(leader);
-    if (link !== undefined) return link.call(asked);
-    if (this.#hasJustFailed(leader)) {
-      return Promise.reject(new ForwardError("not-executed", "the leader could not be reached a moment ago"));
-    }
-    return this.#open(leader).call(asked);
+    const link = this.#linkTo(member) ?? (this.#hasJustFailed(member) ? undefined : this.#open(member));
+    if (link !== undefined) return call(link);
+    return Promise.reject(new ForwardError("not-executed", "the leader could not be reached a moment ago"));
   }
 
   /** Whether member `id` has proved since `sinceMs` that it holds the barrier's keys. */

@@ -26,7 +26,7 @@ import { UploadReceiver } from "../wire/upload.ts";
 
 export interface CallerStreamOptions {
   readonly opening: ReceiverHandshake;
-  readonly serve: (request: Request) => MaybePromise<ForwardedResponse>;
+  readonly serve: (request: Request, encoded: Uint8Array) => MaybePromise<ForwardedResponse>;
   readonly limits: AssemblyLimits & { readonly maxCalls: number };
   /** Counts a large response until it is sent. @returns a function that ends this */
   readonly holdUnsent?: ((bytes: number) => () => void) | undefined;
@@ -60,6 +60,10 @@ export class CallerStream {
 
   get isOpen(): boolean {
     return this.#options.opening.isProved;
+  }
+
+  accepts(proof: Uint8Array): boolean {
+    return this.#options.opening.accepts(proof);
   }
 
   received(bytes: Uint8Array): void {
@@ -161,14 +165,14 @@ export class CallerStream {
       whole.release();
       this.#closeUpload(call);
     };
-    if (request) this.#serve(part, request, release);
+    if (request) this.#serve(part, request, whole.bytes, release);
     else {
       release();
       this.reject("a request cannot be read");
     }
   }
 
-  #serve({ call, expiresAtMs = 0 }: Part, request: Request, release: () => void): void {
+  #serve({ call, expiresAtMs = 0 }: Part, request: Request, encoded: Uint8Array, release: () => void): void {
     this.#underWay.add(call);
     request.remainingMs = () => this.#remainingMs(call, expiresAtMs);
     // The message was delayed, and the client was already told that the request is lost.
@@ -178,7 +182,7 @@ export class CallerStream {
       this.#sender.push(call, encodeResponse(NOT_EXECUTED));
       return;
     }
-    void andThen(this.#options.serve(request), (result) => {
+    void andThen(this.#options.serve(request, encoded), (result) => {
       release();
       // Canceled meanwhile.
       if (!this.#underWay.delete(call) || this.#isClosed) return;

@@ -2,6 +2,7 @@
 // stream, and gets each response as soon as it is ready.
 import { setTimeout as delay } from "node:timers/promises";
 import {
+  type Metadata,
   type Server,
   type ServerDuplexStream,
   type ServerUnaryCall,
@@ -10,13 +11,10 @@ import {
   status,
 } from "@grpc/grpc-js";
 import type { Clock } from "#lib/base/clock.ts";
-import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { byteMethod, rejectCall } from "#raft/grpc/byte-methods.ts";
 import { callerOf } from "#raft/grpc/caller.ts";
-import type { Request } from "#sdk/logical/request.ts";
 import { type Prove, ReceiverHandshake } from "../handshake.ts";
-import type { ForwardedResponse } from "../wire/forwarded-response.ts";
-import { CRASH_NOTICE_PATH, FORWARDING_PATH } from "../wire/message-codec.ts";
+import { CRASH_NOTICE_PATH, FORWARDING_PATH, PROOF_METADATA } from "../wire/message-codec.ts";
 import type { AssemblyLimits, PartOutlet } from "../wire/parts.ts";
 import { CallerStream, type CallerStreamOptions } from "./caller-stream.ts";
 
@@ -25,7 +23,7 @@ export interface ForwardingServiceOptions {
   readonly self: () => number;
   readonly prove: Prove;
   /** Serves the request if this node leads, and never forwards it again. Does not reject. */
-  readonly serve: (request: Request) => MaybePromise<ForwardedResponse>;
+  readonly serve: CallerStreamOptions["serve"];
   readonly limits: AssemblyLimits & { readonly maxCalls: number };
   readonly holdUnsent?: CallerStreamOptions["holdUnsent"];
   /** Timeout for the handshake. */
@@ -43,7 +41,8 @@ type ForwardingStream = ServerDuplexStream<Buffer, Buffer>;
 
 export class ForwardingService {
   readonly #options: ForwardingServiceOptions;
-  readonly #streams = new Set<CallerStream>();
+  /** With the pin of each caller's certificate. */
+  readonly #streams = new Map<CallerStream, string>();
   #isLeaving = false;
 
   constructor(options: ForwardingServiceOptions) {
@@ -62,18 +61,25 @@ export class ForwardingService {
     });
   }
 
+  /** Whether a call comes from the caller of an open stream, which has proved that it holds the root key. */
+  isProved(metadata: Metadata): boolean {
+    const proof = Buffer.from(String(metadata.get(PROOF_METADATA)[0]), "hex");
+    const caller = callerOf(metadata);
+    return this.#streams.entries().some(([calls, pin]) => pin === caller?.pin && calls.accepts(proof));
+  }
+
   /** Resolves when all callers have their responses and have disconnected, or after `deadlineMs`. */
   async leave(deadlineMs: number): Promise<void> {
     this.#isLeaving = true;
     this.#options.onLeave?.();
-    for (const calls of [...this.#streams]) calls.leave();
+    for (const calls of [...this.#streams.keys()]) calls.leave();
     const untilMs = performance.now() + deadlineMs;
     while (this.#streams.size > 0 && performance.now() < untilMs) await delay(CHECK_INTERVAL_MS);
   }
 
   /** Further threads now share the port, and get only callers that reconnect. */
   rebalance(): void {
-    for (const calls of this.#streams) calls.dismiss();
+    for (const calls of this.#streams.keys()) calls.dismiss();
   }
 
   #accept(stream: ForwardingStream): void {
@@ -100,7 +106,7 @@ export class ForwardingService {
         rejectCall(stream, status.PERMISSION_DENIED, reason);
       },
     });
-    this.#streams.add(calls);
+    this.#streams.set(calls, pin);
     const late = setTimeout(() => {
       if (!calls.isOpen) calls.reject("authentication timed out");
     }, openingMs);

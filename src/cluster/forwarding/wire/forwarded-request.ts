@@ -11,7 +11,6 @@ import {
   type RequestHeaders,
   type Ticket,
 } from "#sdk/logical/request.ts";
-import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
 
 const { Request: Message } = coffer.forwarding.v1;
 type IParameter = coffer.forwarding.v1.IParameter;
@@ -52,8 +51,6 @@ export function encodeRequest(request: Request): Uint8Array {
     ...(request.ticket && { ticket: request.ticket }),
     ...(request.consumedUse && { consumedUse: request.consumedUse }),
     ...(request.target && needsTarget && { target: request.target }),
-    ...(request.admits && { admits: request.admits, operation: "help" }),
-    ...(request.question && { siteStep: request.question }),
   }).finish();
 }
 
@@ -67,7 +64,6 @@ export function decodeRequest(
 ): Request | undefined {
   const message = decoded(bytes);
   if (message === undefined || !OPERATIONS.has(message.operation ?? "")) return undefined;
-  const headers = new ForwardedHeaders(message);
   return {
     id: message.id ?? "",
     operation: message.operation as Operation,
@@ -77,31 +73,15 @@ export function decodeRequest(
     parameters: new Map((message.parameters ?? []).map((one) => [one.name ?? "", parameterFrom(one)])),
     token: message.hasToken === true ? new Secret(new Uint8Array(message.token ?? [])) : undefined,
     connection: connectionFrom(message),
-    headers,
+    headers: new ForwardedHeaders(message),
     ...(message.hasUpload && openUpload && { rawBody: openUpload() }),
     ...(message.ticket && { ticket: ticketFrom(message.ticket) }),
     ...(message.consumedUse?.length && { consumedUse: new Uint8Array(message.consumedUse) }),
-    ...recoveryIn(message, headers),
     ...(message.isOpenToAnybody && { isFromNode: true }),
     ...(message.isHead && { isHead: true }),
     ...(message.target && { target: message.target }),
-    ...(message.siteStep && { question: message.siteStep }),
-    ...(isWrite(message.admits) && { admits: message.admits, operation: message.admits }),
     ...(message.wrapTtlSeconds && { wrapTtlSeconds: Number(message.wrapTtlSeconds) }),
   };
-}
-
-/** A standby that predates `recover` forwards it as an empty write, which would reset the target. */
-function recoveryIn(
-  { operation }: IRequest,
-  headers: RequestHeaders,
-): Pick<Request, "operation" | "parameters"> | undefined {
-  const id = operation === "update" ? headers.get("x-vault-recover-snapshot-id") : undefined;
-  if (id === undefined) return undefined;
-  const parameters = new Map<string, Parameter>([[SNAPSHOT_PARAMETERS.recover, id]]);
-  const source = headers.get("x-vault-recover-source-path");
-  if (source) parameters.set(SNAPSHOT_PARAMETERS.source, source);
-  return { operation: "recover", parameters };
 }
 
 function connectionFrom(message: IRequest): Request["connection"] {
@@ -143,10 +123,6 @@ function ownBytes(json: Uint8Array): Uint8Array {
   return json.length < LONG_BYTES
     ? new Uint8Array(json)
     : new Uint8Array(json.buffer as ArrayBuffer, json.byteOffset, json.length);
-}
-
-function isWrite(operation: string | null | undefined): operation is "update" | "patch" {
-  return operation === "update" || operation === "patch";
 }
 
 class ForwardedHeaders implements RequestHeaders {

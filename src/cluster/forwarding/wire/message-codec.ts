@@ -9,15 +9,13 @@ export const FORWARDING_FORMAT = 1;
 
 export const FORWARDING_PATH = "/coffer.forwarding.v1.Forwarding/Requests";
 export const CRASH_NOTICE_PATH = "/coffer.forwarding.v1.Forwarding/Crashed";
+/** The metadata in which a call repeats the proof of the handshake. */
+export const PROOF_METADATA = "coffer-proof";
 
 export interface Handshake {
   readonly format: number;
   readonly nonce: Uint8Array;
   readonly proof: Uint8Array;
-  /** Releases before 0.3.0 ignore tickets. */
-  readonly writesReceipts?: boolean;
-  /** Releases before 0.4.0 ignore `Request.consumedUse`, and would charge the token again. */
-  readonly resumesUses?: boolean;
   /** Without it, the receiver would serve an upload with an empty body. */
   readonly takesUploads?: boolean;
 }
@@ -47,6 +45,7 @@ export function encodeHandshake({ nonce, proof }: Partial<Handshake>, times: Mes
     ...times,
     opening: {
       format: FORWARDING_FORMAT,
+      // A 0.7.0 member checks these two.
       writesReceipts: true,
       resumesUses: true,
       takesUploads: true,
@@ -81,8 +80,6 @@ export function decodeMessage(bytes: Uint8Array): ReceivedMessage | undefined {
       opening: opening
         ? {
             format: opening.format ?? 0,
-            writesReceipts: opening.writesReceipts === true,
-            resumesUses: opening.resumesUses === true,
             takesUploads: opening.takesUploads === true,
             nonce: Uint8Array.from(opening.nonce ?? []),
             proof: Uint8Array.from(opening.proof ?? []),

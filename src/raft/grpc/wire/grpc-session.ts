@@ -19,6 +19,11 @@ export interface GrpcStatus {
   readonly message: string;
 }
 
+export interface UnaryResult extends GrpcStatus {
+  /** Absent unless the call has succeeded. */
+  readonly response?: Uint8Array | undefined;
+}
+
 export const GRPC_OK = 0;
 const GRPC_UNAVAILABLE = 14;
 /** Another process is connected in the caller's place. */
@@ -32,6 +37,12 @@ export interface CallHandlers {
   onEnd(status: GrpcStatus): void;
   /** The bytes that had queued up were sent. */
   onDrain?(): void;
+}
+
+interface CallOptions {
+  readonly metadata?: Readonly<Record<string, string>>;
+  /** Default: the session's limit. */
+  readonly maxMessageBytes?: number;
 }
 
 export interface GrpcCall {
@@ -78,12 +89,13 @@ export class GrpcSession {
   }
 
   /** @param path `/package.Service/Method` */
-  call(path: string, handlers: CallHandlers): GrpcCall {
+  call(path: string, handlers: CallHandlers, { metadata, maxMessageBytes }: CallOptions = {}): GrpcCall {
     if (!this.isOpen) {
       queueMicrotask(() => handlers.onEnd({ code: GRPC_UNAVAILABLE, message: "the connection is closed" }));
       return CLOSED_CALL;
     }
     const stream = this.#session.request({
+      ...metadata,
       [constants.HTTP2_HEADER_METHOD]: "POST",
       [constants.HTTP2_HEADER_PATH]: path,
       [constants.HTTP2_HEADER_CONTENT_TYPE]: "application/grpc",
@@ -91,8 +103,27 @@ export class GrpcSession {
       // Of those messages that are compressed.
       "grpc-encoding": "deflate",
     });
-    receive(stream, new MessageSplitter(this.#maxMessageBytes), handlers);
+    receive(stream, new MessageSplitter(maxMessageBytes ?? this.#maxMessageBytes), handlers);
     return new SessionCall(stream);
+  }
+
+  /** One request and one response. The call ends as unavailable when `late` resolves. Never rejects. */
+  unary(path: string, request: Uint8Array, late: Promise<void>, options?: CallOptions): Promise<UnaryResult> {
+    return new Promise((resolve) => {
+      let response: Uint8Array | undefined;
+      const onEnd = (status: GrpcStatus): void =>
+        resolve(status.code === GRPC_OK ? { ...status, response } : status);
+      const onMessage = (message: Uint8Array): void => {
+        response = new Uint8Array(message);
+      };
+      const call = this.call(path, { onMessage, onEnd }, options);
+      call.send(request);
+      call.end();
+      void late.then(() => {
+        resolve({ code: GRPC_UNAVAILABLE, message: "the call timed out" });
+        call.cancel();
+      });
+    });
   }
 
   /** Sends a ping. `undefined`: no response will come. */

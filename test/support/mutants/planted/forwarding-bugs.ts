@@ -1,7 +1,7 @@
 // Bugs of the loop that resends a request to the next leader.
 import type { PlantedBug } from "../planted-bug.ts";
 
-const LOOP = "src/cluster/forwarding/serve-or-forward.ts";
+const LOOP = "src/apps/server/request/forwarding/forwarder.ts";
 
 export const FORWARDING_BUGS: readonly PlantedBug[] = [
   {

@@ -1,11 +1,13 @@
 // A client's write, as a leader's pipeline commits it: first a use of its token, if that is limited. Each
 // attempt is a new proposal, as on a server, so the table of recent IDs does not hide a second execution.
-import { concatBytes, EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
+
+import type { CoreResponse } from "#core/model/core-response.ts";
+import { receiptOf, receiptOfUse } from "#core/pipeline/receipt.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { failureAfter, InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import { type Outcome, type Proposal, type ProposalId, proposalName } from "#storage/consensus.ts";
-import { TOKEN_USE_MARK } from "#storage/shared/receipts.ts";
 import type { SimulatedProcess } from "../node/simulated-process.ts";
 import { Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";
@@ -76,8 +78,14 @@ export class ServedWrite {
     const id = { ...this.#options.nextId(), sentAtMs: leader.node?.clock.nowMs() ?? 0 };
     const name = proposalName(id);
     this.#proposed[step].push(name);
-    const [writes, mark] = step === "use" ? [[USE], TOKEN_USE_MARK] : [this.#options.writes, EMPTY_BYTES];
-    const tracked = ticket && { receipt: concatBytes(ticket.id, mark, utf8(name)), term: ticket.term };
+    const writes = step === "use" ? [USE] : this.#options.writes;
+    // A response names its proposal in place of a mount type.
+    const receipt =
+      ticket &&
+      (step === "use"
+        ? receiptOfUse(ticket, utf8(name))
+        : receiptOf(ticket, { mountType: name } as CoreResponse));
+    const tracked = receipt && { receipt: receipt.bytes, term: receipt.term };
     const proposal = { id, epoch: leader.status.get("sealEpoch"), checks: [], writes, ...tracked };
     const { kind } = await new Promise<Outcome>((resolve) =>
       leader.requestService.propose(proposal, (outcome) => leader.resumeRequest(0, () => resolve(outcome))),

@@ -1,14 +1,14 @@
 // Runs the production resend loop and receipts in a simulated process, over a link that loses and delays
 // requests and responses.
-import { ForwardError, Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
-import { LEADER_WAIT_MS, type Leader, ServeOrForward } from "#cluster/forwarding/serve-or-forward.ts";
-import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
-import { utf8Text } from "#lib/base/bytes.ts";
+import { Forwarder } from "#apps/server/request/forwarding/forwarder.ts";
+import { ForwardError, type Leader, Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { resendRuleOf, saysNotExecuted, VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { EventRingReader } from "#storage/shared/event-ring.ts";
 import { Receipts } from "#storage/shared/receipts.ts";
+import { aForwardingNode } from "#test/forwarding/a-forwarding-node.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { SimulatedProcess } from "../node/simulated-process.ts";
@@ -28,7 +28,7 @@ export class SimulatedForwarding {
   readonly #process: SimulatedProcess;
   readonly #machines: Machines;
   readonly #random: SeededRandom;
-  readonly #loop: ServeOrForward<string>;
+  readonly #loop: Forwarder;
   /** By request ID. */
   readonly #waiting = new Map<string, ServedWrite>();
   #requests = 0;
@@ -38,19 +38,40 @@ export class SimulatedForwarding {
     this.#process = process;
     this.#machines = machines;
     this.#random = machine.random.fork();
-    const tracked = this.#makeTracked();
-    this.#loop = new ServeOrForward({
-      isLeading: () => status.isOpenLeader,
-      isSealed: () => machine.isSealed,
-      leader: () => {
-        const id = status.get("leader");
-        return id === 0 || id === machine.id ? undefined : { id, apiAddress: `node${id}` };
-      },
-      serve: (request) => this.#writeOf(request).serve(process, request),
-      forward: (leader, request) => tracked.forward(leader, request),
-      clock: machine.clock,
-      pause: (ms) => new Promise((resolve) => process.resumeRequest(Math.max(ms, LEAST_PAUSE_MS), resolve)),
+    const receipts = new Receipts({
+      self: () => machine.id,
+      ring: new EventRingReader(process.receiptMemory),
+      status,
+      fillRandom: (bytes) => bytes.set(this.#random.bytes(bytes.length)),
+      shortly: (callback) => process.resumeRequest(20, callback),
     });
+    const node = aForwardingNode({
+      thread: {
+        status,
+        barrier: machine,
+        clock: machine.clock,
+        pause: (ms: number) =>
+          new Promise<void>((resolve) => process.resumeRequest(Math.max(ms, LEAST_PAUSE_MS), resolve)),
+      },
+      paths: { isTransactional: () => true },
+      pipeline: {
+        auditCommitted: async (request: Request, { mountType }: CoreResponse) =>
+          this.#writeOf(request).readFromReceipt(mountType ?? ""),
+      },
+      leaderRequests: { serve: (request: Request) => this.#writeOf(request).serve(process, request) },
+      links: {
+        get isLeading() {
+          return status.isOpenLeader;
+        },
+        get leader() {
+          const id = status.get("leader");
+          return id === 0 || id === machine.id ? undefined : { id, apiAddress: `node${id}` };
+        },
+        receipts,
+        forward: (leader: Leader, request: Request) => this.#send(leader, request),
+      },
+    });
+    this.#loop = new Forwarder(node);
   }
 
   static of(process: SimulatedProcess, machines: Machines): SimulatedForwarding {
@@ -80,29 +101,6 @@ export class SimulatedForwarding {
     } finally {
       this.#waiting.delete(id);
     }
-  }
-
-  #makeTracked(): TrackedForwarding<string> {
-    const process = this.#process;
-    const { machine, status } = process;
-    return new TrackedForwarding({
-      receipts: new Receipts({
-        self: () => machine.id,
-        ring: new EventRingReader(process.receiptMemory),
-        status,
-        fillRandom: (bytes) => bytes.set(this.#random.bytes(bytes.length)),
-        shortly: (callback) => process.resumeRequest(20, callback),
-      }),
-      status,
-      clock: machine.clock,
-      isTransactional: () => true,
-      hasEffects: () => true,
-      leaderWaitMs: () => LEADER_WAIT_MS,
-      send: (leader, request) => this.#send(leader, request),
-      responseIn: (content) => utf8Text(content),
-      useIn: (content) => content,
-      audit: async (request, name) => this.#writeOf(request).readFromReceipt(name),
-    });
   }
 
   #send({ id }: Leader, request: Request): Promise<RelayedResponse> {

@@ -34,7 +34,7 @@ export class SimulatedProcess {
   readonly machine: SimulatedMachine;
   readonly threads: ProcessThreads;
   /** Small enough to overflow. */
-  readonly receiptMemory = new SharedArrayBuffer(512);
+  readonly receiptMemory = new SharedArrayBuffer(1024);
   readonly requestService = new RequestService(this);
   readonly status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
   readonly #random: SeededRandom;

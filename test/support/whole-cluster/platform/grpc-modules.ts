@@ -8,7 +8,7 @@ import { framed } from "#raft/grpc/wire/message-splitter.ts";
 import type { Socket } from "./socket.ts";
 
 type Frame = { readonly id: number } & (
-  | { readonly kind: "open"; readonly path: string }
+  | { readonly kind: "open"; readonly headers: Readonly<Record<string, string>> }
   | { readonly kind: "message"; readonly bytes: Buffer }
   | { readonly kind: "status"; readonly code: number; readonly details: string }
   | { readonly kind: "end" | "cancel" | "ping" | "pong" }
@@ -37,7 +37,7 @@ class ClientSession extends EventEmitter {
 
   request(headers: Readonly<Record<string, string>>): Duplex {
     const [id, socket] = [++this.#ids, this.#socket];
-    send(socket, { id, kind: "open", path: headers[":path"] ?? "" });
+    send(socket, { id, kind: "open", headers });
     const stream = new Duplex({
       read: () => {},
       write: (frame: Buffer, _, done) => {
@@ -173,9 +173,11 @@ class Server {
       else if (frame.kind === "open") {
         const call = new ServerCall(socket, id).once("cancelled", () => calls.delete(id));
         calls.set(id, call);
+        for (const [name, value] of Object.entries(frame.headers))
+          if (name.startsWith("coffer-")) call.metadata.set(name, value);
         for (const intercept of interceptors)
           intercept().responder.start((listener) => listener.onReceiveMetadata(call.metadata, () => {}));
-        this.#begin(call, frame.path);
+        this.#begin(call, frame.headers[":path"] ?? "");
       }
     });
   }

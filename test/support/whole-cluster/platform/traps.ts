@@ -12,8 +12,8 @@ interface Site {
 
 const SITES = {
   handler: {
-    file: "apps/server/request/request-handler",
-    after: "serveAsLeader(request: Request, sender: Sender): MaybePromise<CoreResponse> {",
+    file: "apps/server/request/leader-requests",
+    after: "serve(request: Request, sender: Sender): MaybePromise<CoreResponse> {",
     subject: "request.path",
   },
   "standby read": {

@@ -1,12 +1,13 @@
-import type { ResendRefusal } from "#cluster/forwarding/resend-guard.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
+import type { ResendRefusal } from "../../request/forwarding/resend-limits.ts";
 
-/** Forwarded requests and pings to the leader, under Vault's names. */
+/** Forwarded requests and pings to the leader, under Vault's names, and reads without a leader. */
 export class ForwardMeter {
   readonly #timer;
   readonly #errors;
   readonly #echo;
   readonly #echoErrors;
+  readonly #staleReads;
   readonly #meter: Meter;
 
   constructor(meter: Meter) {
@@ -15,6 +16,15 @@ export class ForwardMeter {
     this.#errors = meter.counter("ha.rpc.client.forward.errors");
     this.#echo = meter.timer("ha.rpc.client.echo");
     this.#echoErrors = meter.counter("ha.rpc.client.echo.errors");
+    // Both series start at zero, so that `increase` sees the first stale read.
+    this.#staleReads = {
+      served: meter.counter("coffer.stale_reads", { outcome: "served" }),
+      rejected: meter.counter("coffer.stale_reads", { outcome: "rejected" }),
+    };
+  }
+
+  staleRead(outcome: "served" | "rejected"): void {
+    this.#staleReads[outcome].add();
   }
 
   /** @param roundTripMs undefined: no response */

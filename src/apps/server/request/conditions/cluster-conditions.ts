@@ -11,26 +11,17 @@ import {
 import type { ConditionSource } from "#core/verification/conditions/conditions-path.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
 import type { Rpc } from "../../links/rpc.ts";
-import { pause } from "../../system-clock.ts";
-import { queryMember } from "../forwarding/member-request.ts";
-import type { RequestForwarding } from "../forwarding/request-forwarding.ts";
-
-/** A form of an older question, to which earlier releases respond without a list instead of failing. */
-export interface ConditionsRequest {
-  readonly kind: "figures";
-  readonly conditions: true;
-}
+import type { MemberLinks } from "../forwarding/member-links.ts";
 
 interface ClusterConditionsOptions {
   readonly thread: Pick<CoreResources, "clock">;
   readonly main: Rpc<MainMethods>;
   readonly membership: Pick<MembershipOperations, "withClusterPort">;
-  readonly forwarding: Pick<RequestForwarding, "self" | "forward">;
+  readonly links: Pick<MemberLinks, "self" | "calls">;
 }
 
 /** `operator health` responds within two seconds, also while a member hangs. */
 const TIMEOUT_MS = 1000;
-const QUESTION: ConditionsRequest = { kind: "figures", conditions: true };
 
 export class ClusterConditions implements ConditionSource {
   readonly #options: ClusterConditionsOptions;
@@ -48,25 +39,23 @@ export class ClusterConditions implements ConditionSource {
   }
 
   async everywhere(): Promise<ClusterReport> {
-    const { thread, membership, forwarding } = this.#options;
-    const others = [...membership.withClusterPort].filter(([, one]) => one.incarnation !== forwarding.self);
+    const { thread, membership, links } = this.#options;
+    const others = [...membership.withClusterPort].filter(([, one]) => one.incarnation !== links.self);
     const [own, ...lists] = await Promise.all([this.here(), ...others.map(([, one]) => this.#query(one))]);
     const reports = others.flatMap(([name], at) => (lists[at] ? [[name, lists[at]] as const] : []));
     return combine(own, new Map([[own.name, own], ...reports]), thread.clock.wallMs());
   }
 
-  /** Whether the member's first request thread responds, in any version. */
+  /** Whether the member's first request thread responds. */
   async responds(member: MemberView): Promise<boolean> {
     return (await this.#query(member)) !== undefined;
   }
 
-  async #query({ incarnation, apiAddr, isSealed }: MemberView): Promise<NodeReport | undefined> {
-    const { forwarding, thread } = this.#options;
+  async #query({ incarnation, isSealed }: MemberView): Promise<NodeReport | undefined> {
     // It cannot prove that it holds the root key, so it announces its conditions on the Raft port.
     if (isSealed) return undefined;
-    const to = { id: incarnation, apiAddress: apiAddr };
-    const untilMs = thread.clock.monotonicMs() + TIMEOUT_MS;
-    const query = queryMember(forwarding, thread.clock, { to, question: QUESTION, untilMs });
-    return (await Promise.race([query.catch(() => {}), pause(TIMEOUT_MS)])) as NodeReport | undefined;
+    return await this.#options.links.calls
+      .call(incarnation, "Conditions", {}, TIMEOUT_MS)
+      .catch(() => undefined);
   }
 }

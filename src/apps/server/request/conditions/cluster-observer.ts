@@ -8,7 +8,7 @@ import type { RequestThreadData } from "../../main/thread-data.ts";
 import type { ThreadCore } from "../thread-core.ts";
 
 type Data = Pick<RequestThreadData, "record" | "sharesStore">;
-type Core = Pick<ThreadCore, "thread" | "node" | "membership" | "forwarding">;
+type Core = Pick<ThreadCore, "thread" | "node" | "membership" | "links">;
 
 /** A link to a member that has just connected or unsealed is dialed again within this time. */
 const REDIAL_MS = 1500;
@@ -25,12 +25,12 @@ export class ClusterObserver {
 
   /** The members that this node cannot reach. */
   links(): Omit<Observation, "conditions"> {
-    const { thread, membership, forwarding } = this.#core;
+    const { thread, membership, links } = this.#core;
     const nowMs = thread.clock.monotonicMs();
     const members = [...membership.withClusterPort.values()];
     const unreached = members.filter(
       ({ incarnation, isConnected, isSealed }) =>
-        isConnected && !isSealed && !thread.barrier.isSealed && !forwarding.reaches(incarnation),
+        isConnected && !isSealed && !thread.barrier.isSealed && !links.reaches(incarnation),
     );
     const before = this.#unreachedSinceMs;
     this.#unreachedSinceMs = new Map(unreached.map(({ incarnation: id }) => [id, before.get(id) ?? nowMs]));

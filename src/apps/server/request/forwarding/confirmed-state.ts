@@ -6,7 +6,7 @@ import { confirmCurrentState } from "#core/state/current-state.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
-import type { RequestForwarding } from "./request-forwarding.ts";
+import type { MemberLinks } from "./member-links.ts";
 
 /**
  * - `none`: the node may not serve stale reads.
@@ -61,14 +61,14 @@ type Settings = Pick<RequestThreadData, "staleReadsMs" | "staleReadsWithoutQuoru
 export function confirmedStateOf(
   thread: Pick<CoreResources, "status" | "consensus" | "clock" | "logger">,
   settings: Settings & Pick<RequestThreadData, "index">,
-  { audit, forwarding }: { audit: AuditLog; forwarding: Pick<RequestForwarding, "reaches"> },
+  { audit, links }: { audit: AuditLog; links: Pick<MemberLinks, "reaches"> },
 ): ConfirmedState {
   const { status } = thread;
   return new ConfirmedState({
     limitMs: settings.staleReadsMs,
     standing: () => staleStanding(thread, settings),
     gate: () => confirmCurrentState(thread),
-    canForward: () => status.isOpenLeader || forwarding.reaches(status.get("leader")),
+    canForward: () => status.isOpenLeader || links.reaches(status.get("leader")),
     canAudit: () => status.get("unsealed") === 1 && status.get("auditBlocked") === 0 && hasAllDevices(audit),
     nowMs: () => thread.clock.monotonicMs(),
     logger: settings.index === 0 ? thread.logger : undefined,

@@ -1,59 +1,58 @@
-// Serves what other members forward, while this node leads. Responses are encoded as for clients.
+// Serves other members: their calls and, while this node leads, the requests that they forward. Responses to
+// those are encoded as for clients.
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
+import { decodeRequest } from "#cluster/forwarding/wire/forwarded-request.ts";
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
-import type { SiteStep } from "#cluster/membership/lineage/failover.ts";
-import type { WorkReports } from "#core/jobs/work-report.ts";
-import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { writeInTurn } from "#http-api/vault-api.ts";
-import { writeError } from "#http-api/write-response.ts";
-import { utf8 } from "#lib/base/bytes.ts";
+import { statusOf, writeError } from "#http-api/write-response.ts";
 import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { resendRuleOf, VaultError } from "#lib/base/vault-error.ts";
-import type { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import type { ActivityRequest, ActivitySearch } from "../activity-search.ts";
-import type { ClusterFigures, FiguresRequest } from "../cluster-figures.ts";
-import type { ClusterConditions, ConditionsRequest } from "../conditions/cluster-conditions.ts";
 import type { LargeBodies } from "../large-bodies.ts";
-import type { RequestHandler } from "../request-handler.ts";
-import type { SiteSteps } from "./failover-steps.ts";
-import type { RequestForwarding } from "./request-forwarding.ts";
+import type { LeaderRequests } from "../leader-requests.ts";
+import type { MemberHandlers } from "../members/member-methods.ts";
+import { MemberService } from "../members/member-service.ts";
+import { serveOldMember } from "../members/previous-release.ts";
+import type { ThreadCore } from "../thread-core.ts";
 
-interface MemberServiceParts {
-  readonly thread: CoreResources;
-  readonly forwarding: RequestForwarding;
-  readonly workReports: Pick<WorkReports, "add">;
-  readonly siteSteps: SiteSteps;
-  readonly activity: ActivitySearch;
-  readonly figures: ClusterFigures;
-  readonly conditions: ClusterConditions;
+interface MemberServiceParts extends ThreadCore {
   readonly largeBodies: LargeBodies;
-  readonly admission: Pick<ThreadAdmission, "budget" | "largeResponses">;
-  readonly life: Pick<RequestHandler, "serveAsLeader">;
+  readonly leaderRequests: LeaderRequests;
 }
 
 /** Only frees an abandoned stream: the caller is a member, and has a shorter timeout. */
 const OPENING_MS = 40_000;
-const ADMITTED: HttpResponse = { status: 204, contentType: undefined, body: undefined };
 
-export function serveMembers(parts: MemberServiceParts): ForwardingService {
-  const { thread, forwarding, largeBodies } = parts;
+export function serveMembers(parts: MemberServiceParts): {
+  readonly streams: ForwardingService;
+  readonly methods: MemberService;
+} {
+  const { thread, links, largeBodies } = parts;
   const logger = thread.logger.named("forwarding");
-  return new ForwardingService({
-    self: () => forwarding.self,
-    prove: (message) => forwarding.prove(message),
-    serve: (request) =>
+  const handlers: MemberHandlers = {
+    Figures: () => parts.figures.here(),
+    Conditions: () => parts.conditions.here(),
+    SearchActivity: (query) => parts.activity.here(query),
+    FailoverStep: (step) => parts.siteSteps.take(step),
+    Admits: ({ request }) => admits(parts, decodeRequest(request)),
+  };
+  const streams = new ForwardingService({
+    self: () => links.self,
+    prove: (message) => links.prove(message),
+    serve: (request, encoded) =>
       orElse(
-        () => serveForMember(parts, request),
+        () =>
+          (request.operation === "help" && serveOldMember(handlers, encoded)?.then(written)) ||
+          serveForwarded(parts, request),
         (error) => {
           if (!(error instanceof VaultError)) logger.error("request failed", { error: faultText(error) });
           return rejected(error);
         },
       ),
-    limits: { ...forwarding.limits, room: largeBodies.forwarded },
+    limits: { ...links.limits, room: largeBodies.forwarded },
     holdUnsent: (bytes) => {
       const kib = parts.admission.budget.take("unsent", bytes);
       return () => parts.admission.budget.release("unsent", kib);
@@ -61,39 +60,40 @@ export function serveMembers(parts: MemberServiceParts): ForwardingService {
     clock: thread.clock,
     openingMs: OPENING_MS,
     onLeave: () => {
-      forwarding.isStopping = true;
+      links.isStopping = true;
     },
     onCrash: (member, work) => {
       parts.workReports.add(member, work, thread.logTimeMs());
-      forwarding.crashes.add(member);
+      links.crashes.add(member);
       logger.error("a member is exiting because of an internal error: its requests are not resent", {
-        member: forwarding.nameOf(member),
+        member: links.nameOf(member),
       });
     },
     rejected: (caller, reason) => {
-      logger.warn("rejecting requests from a member", { member: forwarding.nameOf(caller), reason });
+      logger.warn("rejecting requests from a member", { member: links.nameOf(caller), reason });
     },
   });
+  return { streams, methods: new MemberService(handlers, streams, logger) };
 }
 
-function respondTo(
-  { siteSteps, activity, figures, conditions }: MemberServiceParts,
-  question: SiteStep | ActivityRequest | FiguresRequest | ConditionsRequest,
-): Promise<object> {
-  if (question.kind === "activity") return activity.here(question.query);
-  if (question.kind !== "figures") return siteSteps.take(question);
-  return "conditions" in question ? conditions.here() : figures.here();
-}
-
-function serveForMember(parts: MemberServiceParts, request: Request): MaybePromise<ForwardedResponse> {
-  const { forwarding, largeBodies, admission, life } = parts;
-  if (request.question) {
-    const response = respondTo(parts, JSON.parse(request.question));
-    return response.then((found) => written({ ...ADMITTED, body: utf8(JSON.stringify(found)) }));
+async function admits(
+  { links, largeBodies }: MemberServiceParts,
+  request: Request | undefined,
+): Promise<{ isAdmitted?: boolean }> {
+  if (!request || !links.isLeading) return {};
+  try {
+    await largeBodies.admit(request);
+    return { isAdmitted: true };
+  } catch (error) {
+    if (!(error instanceof VaultError)) throw error;
+    return statusOf(error.code) === 403 ? { isAdmitted: false } : {};
   }
-  if (!forwarding.isLeading) throw new VaultError("standby", "this node is not the leader");
-  if (request.admits) return andThen(largeBodies.admit(request), () => written(ADMITTED));
-  const serve = () => largeBodies.serveForwarded(request, (whole) => life.serveAsLeader(whole, "member"));
+}
+
+function serveForwarded(parts: MemberServiceParts, request: Request): MaybePromise<ForwardedResponse> {
+  const { links, largeBodies, admission, leaderRequests } = parts;
+  if (!links.isLeading) throw new VaultError("standby", "this node is not the leader");
+  const serve = () => largeBodies.serveForwarded(request, (whole) => leaderRequests.serve(whole, "member"));
   const respond = () => andThen(serve(), (made) => writeInTurn(request, made));
   return andThen(admission.largeResponses.build(request, request.target ?? request.path, respond), written);
 }

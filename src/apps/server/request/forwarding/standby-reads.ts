@@ -4,27 +4,11 @@
 import type { CoreResponse } from "#core/model/core-response.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+import { faultText } from "#lib/http/app.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { ForwardingNode } from "./forwarder.ts";
 
-export interface StandbyReadsOptions {
-  /** This node is unsealed, follows a verified leader, and can write audit entries. */
-  readonly isReady: () => boolean;
-  /** Whether the path declares the operation as read-only. */
-  readonly isRead: (request: Request) => boolean;
-  /** Settles once the state is as recent as the leader's was. `false`: this could not be confirmed. */
-  readonly gate: () => MaybePromise<boolean>;
-  /** The age of the state while no leader is reachable and stale reads are allowed. */
-  readonly staleMs: () => number | undefined;
-  readonly countStale: (outcome: "served" | "rejected") => void;
-  readonly knowsLeader: () => boolean;
-  readonly nowMs: () => number;
-  /** Increases when a replacement of the whole state starts, and when it ends. */
-  readonly generation: () => number;
-  /** `undefined`: only the leader can serve it. @throws VaultError */
-  readonly serve: (request: Request) => Promise<CoreResponse | undefined>;
-  /** Called with unexpected errors, which are faults of this node. */
-  readonly failed: (error: unknown) => void;
-}
+type Node = Pick<ForwardingNode, "thread" | "data" | "parts" | "links" | "confirmed">;
 
 /**
  * Errors that depend only on the request and the state, or a lack of memory for the response, which the
@@ -39,22 +23,23 @@ const ONLY_READS =
 const PAUSE_MS = 1000;
 
 export class StandbyReads {
-  readonly #options: StandbyReadsOptions;
+  readonly #node: Node;
   /** A request that waits for a leader comes here repeatedly, but must be counted and audited once. */
   readonly #declined = new WeakSet<Request>();
   #pausesUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: StandbyReadsOptions) {
-    this.#options = options;
+  constructor(node: Node) {
+    this.#node = node;
   }
 
   /** @returns undefined when the leader is to serve the request @throws VaultError */
   respond(request: Request): MaybePromise<CoreResponse | undefined> {
-    const { isReady, isRead, nowMs } = this.#options;
+    const { data, thread, links, parts } = this.#node;
     const stale = this.respondStale(request);
     if (stale) return stale;
-    if (nowMs() < this.#pausesUntilMs || !isReady() || isForLeader(request)) return undefined;
-    return isRead(request) ? this.#read(request) : undefined;
+    if (!data.readsOnStandbys || thread.clock.monotonicMs() < this.#pausesUntilMs) return undefined;
+    if (links.leader?.isRedirectOnly !== false || thread.status.get("auditBlocked") !== 0) return undefined;
+    return !isForLeader(request) && parts.paths.isReadOfAnyNode(request) ? this.#read(request) : undefined;
   }
 
   /**
@@ -62,55 +47,62 @@ export class StandbyReads {
    * leader that has been absent for longer than an election takes. @throws VaultError
    */
   respondStale(request: Request): Promise<CoreResponse | undefined> | undefined {
-    const ageMs = this.#options.staleMs();
+    const ageMs = this.#node.confirmed.staleMs;
     return ageMs === undefined ? undefined : this.#readStale(request, ageMs);
   }
 
+  /** Increases when a replacement of the whole state starts, and when it ends. */
+  get #generation(): number {
+    return this.#node.thread.status.get("generation");
+  }
+
   async #read(request: Request): Promise<CoreResponse | undefined> {
-    const { gate, nowMs } = this.#options;
-    const before = this.#options.generation();
-    if (await gate()) return await this.#serve(request, before);
-    this.#pausesUntilMs = nowMs() + PAUSE_MS;
+    const { consensus, clock } = this.#node.thread;
+    const before = this.#generation;
+    if (await consensus.followerGate()) return await this.#serve(request, before);
+    this.#pausesUntilMs = clock.monotonicMs() + PAUSE_MS;
     return undefined;
   }
 
   async #readStale(request: Request, ageMs: number): Promise<CoreResponse | undefined> {
-    const { isRead, knowsLeader } = this.#options;
-    if (!isForLeader(request) && isRead(request) && !this.#declined.has(request)) {
+    const { thread, parts } = this.#node;
+    if (!isForLeader(request) && parts.paths.isReadOfAnyNode(request) && !this.#declined.has(request)) {
       const result = await this.#serveStale(asStale(request, ageMs));
       if (result) return result;
       this.#declined.add(request);
     }
-    if (knowsLeader()) return undefined;
+    if (thread.status.get("leader") !== 0) return undefined;
     throw new VaultError("no_leader", ONLY_READS);
   }
 
   async #serveStale(request: Request): Promise<CoreResponse | undefined> {
-    const { generation, countStale } = this.#options;
     const age = { Age: String(request.staleSeconds) };
     let result: CoreResponse | undefined;
     try {
-      result = await this.#serve(request, generation());
+      result = await this.#serve(request, this.#generation);
       return result && { ...result, headers: { ...result.headers, ...age } };
     } catch (error) {
       // With the age, a client can tell that another node may know better.
       const { code, message, data, warnings, headers } = error as VaultError;
       throw new VaultError(code, message, { data, warnings, headers: { ...headers, ...age } });
     } finally {
-      countStale(result ? "served" : "rejected");
+      this.#node.links.meter.staleRead(result ? "served" : "rejected");
     }
   }
 
   /** @param before the generation from which on the state has to be the same */
   async #serve(request: Request, before: number): Promise<CoreResponse | undefined> {
-    const { generation, serve, failed } = this.#options;
+    const { parts, thread } = this.#node;
     try {
-      const result = await serve(request);
+      const result = await parts.pipeline.readAsFollower(request);
       // While a snapshot replaces the state, a thread may have read some records before and others after.
-      return generation() === before ? result : undefined;
+      return this.#generation === before ? result : undefined;
     } catch (error) {
-      if (!(error instanceof VaultError)) failed(error);
-      else if (FINAL.has(error.code) && generation() === before) throw error;
+      if (!(error instanceof VaultError))
+        thread.logger.error("a read failed on this standby; forwarding it to the leader", {
+          error: faultText(error),
+        });
+      else if (FINAL.has(error.code) && this.#generation === before) throw error;
       return undefined;
     }
   }

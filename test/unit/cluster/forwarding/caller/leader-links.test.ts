@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LeaderLinks } from "#cluster/forwarding/caller/leader-links.ts";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
+import { encodeRequest } from "#cluster/forwarding/wire/forwarded-request.ts";
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -119,10 +120,12 @@ test("a leader that hangs is given up a while after somebody else leads", async 
 
 test("a member has time to answer about itself, whoever leads", async () => {
   await using pair = await aForwardingPair({
-    serve: ({ question }) => new Promise((resolve) => setTimeout(resolve, 1300, said(`${question}`))),
+    serve: () => new Promise((resolve) => setTimeout(resolve, 1300, said("{}"))),
   });
   pair.lead({ id: 33, apiAddress: "" });
-  const response = await pair.links.forward(pair.leader, aRequest({ question: "{}" }));
+  const response = await pair.links.use(pair.leader, (link) =>
+    link.call({ bytes: encodeRequest(aRequest()), remainingMs: () => 20_000, isForAnyMember: true }),
+  );
   assert.equal(text(response.body), "{}");
 });
 

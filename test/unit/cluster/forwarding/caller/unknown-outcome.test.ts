@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import { encodeHandshake } from "#cluster/forwarding/wire/message-codec.ts";
 import { coffer } from "#proto/forwarding.js";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { aForwardingPair, said } from "#test/forwarding/forwarding-pair.ts";
@@ -24,27 +25,13 @@ for (const [name, contentType, ticket, expected] of [
   });
 }
 
-for (const resumesUses of [true, false])
-  test(`a resumed request is ${resumesUses ? "sent with its use" : "withheld from a leader of version 0.3.0"}`, async (t) => {
-    const { Message } = coffer.forwarding.v1;
-    const decode = Message.decode.bind(Message);
-    t.mock.method(Message, "decode", (bytes: Uint8Array) => {
-      const message = decode(bytes);
-      if (message.opening && !resumesUses) message.opening.resumesUses = false;
-      return message;
-    });
-    const served: unknown[] = [];
-    await using pair = await aForwardingPair({
-      serve: ({ consumedUse }) => {
-        served.push(consumedUse);
-        return said("");
-      },
-    });
-    const consumedUse = Uint8Array.of(7);
-    // The first one waits for the handshake.
-    for (const _ of ["early", "late"])
-      await pair.links
-        .forward(pair.leader, aRequest({ consumedUse }))
-        .catch(({ outcome }) => served.push(outcome));
-    assert.deepEqual(served, Array(2).fill(resumesUses ? consumedUse : "not-executed"));
-  });
+test("a resumed request is sent with its use", async () => {
+  await using pair = await aForwardingPair({ serve: ({ consumedUse }) => said(String(consumedUse)) });
+  const { body } = await pair.links.forward(pair.leader, aRequest({ consumedUse: Uint8Array.of(7) }));
+  assert.equal(Buffer.from(body ?? []).toString(), "7");
+});
+
+test("the handshake has the flags that a 0.7.0 member checks", () => {
+  const { opening } = coffer.forwarding.v1.Message.decode(encodeHandshake({}));
+  assert.deepEqual([opening?.writesReceipts, opening?.resumesUses], [true, true]);
+});

@@ -4,7 +4,6 @@ import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { decodeRequest, encodeRequest } from "#cluster/forwarding/wire/forwarded-request.ts";
 import { decodeResponse, encodeResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { coffer } from "#proto/forwarding.js";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
 test("a request arrives as it was: token, address, certificate, headers, numbers of any size", () => {
@@ -22,13 +21,6 @@ test("a request arrives as it was: token, address, certificate, headers, numbers
   assert.equal(new TextDecoder().decode(data.bytes), '{"n":12345678901234567890}');
   assert.equal(parameters.get("version"), "3");
   assert.deepEqual(parameters.get("path"), ["a", "b"]);
-});
-
-test("the question whether somebody may write has no effect at a leader that does not know it", () => {
-  const asked = decodeRequest(encodeRequest({ ...aRequest(), admits: "patch" }));
-  assert.deepEqual([asked?.admits, asked?.operation], ["patch", "patch"]);
-  const { Request: Message } = coffer.forwarding.v1;
-  assert.equal(Message.decode(encodeRequest({ ...aRequest(), admits: "patch" })).operation, "help");
 });
 
 test("a write keeps its query", () => {

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isSnapshotRequest, saveLocalSnapshot } from "#apps/server/request/request-handler.ts";
+import { Forwarder } from "#apps/server/request/forwarding/forwarder.ts";
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { aForwardingNode } from "#test/forwarding/a-forwarding-node.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
 const { wrapTtlSeconds: _, ...request } = aRequest({ operation: "read", path: "sys/storage/raft/snapshot" });
+const ARCHIVE = new ReadableStream<Uint8Array>();
 const relayed = (status: number, body: object) =>
   new RelayedResponse({
     status,
@@ -14,33 +16,35 @@ const relayed = (status: number, body: object) =>
     body: new TextEncoder().encode(JSON.stringify(body)),
   });
 
-test("only a snapshot that is read unwrapped is made here", () => {
-  assert.equal(isSnapshotRequest(request), true);
-  assert.equal(isSnapshotRequest({ ...request, operation: "update" }), false);
-  assert.equal(isSnapshotRequest({ ...request, path: "sys/storage/raft/configuration" }), false);
-  assert.equal(isSnapshotRequest({ ...request, wrapTtlSeconds: 60 }), false);
+/** A standby whose leader always gives `response`. */
+async function ask(more: Partial<Request>, response = relayed(200, { data: { ticket: 7 } })) {
+  const seen = { onlyTicket: undefined as unknown, tickets: [] as number[] };
+  const forward = async (_: unknown, { parameters }: Request) => {
+    seen.onlyTicket = parameters.get("only_ticket");
+    return response;
+  };
+  const save = async (ticket: number) => seen.tickets.push(ticket) && ARCHIVE;
+  const node = aForwardingNode({ links: { forward }, snapshots: { save } });
+  return { result: await new Forwarder(node).handle({ ...request, ...more }), seen };
+}
+
+test("only a snapshot that is read unwrapped is made here", async () => {
+  for (const more of [
+    { operation: "update" },
+    { path: "sys/storage/raft/configuration" },
+    { wrapTtlSeconds: 60 },
+  ] as const)
+    assert.deepEqual((await ask(more)).seen, { onlyTicket: undefined, tickets: [] });
 });
 
 test("the leader is asked for the ticket under which this node's data are saved", async () => {
-  const archive = new ReadableStream<Uint8Array>();
-  const asked: Request[] = [];
-  const tickets: number[] = [];
-  const result = await saveLocalSnapshot(request, {
-    forward: async (one) => {
-      asked.push(one);
-      return relayed(200, { data: { ticket: 7 } });
-    },
-    save: async (ticket) => {
-      tickets.push(ticket);
-      return archive;
-    },
-  });
-  assert.deepEqual([asked.length, asked[0]?.parameters.get("only_ticket"), tickets], [1, "true", [7]]);
-  assert.ok(!(result instanceof RelayedResponse) && result.response?.raw?.body === archive);
+  const { result, seen } = await ask({});
+  assert.deepEqual(seen, { onlyTicket: "true", tickets: [7] });
+  assert.ok("response" in result && result.response?.raw?.body === ARCHIVE);
 });
 
 test("the leader's rejection is passed on, and nothing is saved", async () => {
   const rejection = relayed(403, { errors: ["permission denied"] });
-  const save = () => Promise.reject(new Error("nobody may save"));
-  assert.equal(await saveLocalSnapshot(request, { forward: async () => rejection, save }), rejection);
+  const { result, seen } = await ask({}, rejection);
+  assert.deepEqual([result, seen.tickets], [rejection, []]);
 });

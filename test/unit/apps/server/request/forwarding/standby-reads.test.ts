@@ -1,27 +1,51 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { StandbyReads, type StandbyReadsOptions } from "#apps/server/request/forwarding/standby-reads.ts";
+import { StandbyReads } from "#apps/server/request/forwarding/standby-reads.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+import { faultText } from "#lib/http/app.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { aForwardingNode } from "#test/forwarding/a-forwarding-node.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
 const RESPONSE = { requestId: "1" } as CoreResponse;
 
-function aStandby(options: Partial<StandbyReadsOptions> = {}): StandbyReads {
-  return new StandbyReads({
-    isReady: () => true,
-    isRead: () => true,
-    gate: async () => true,
-    staleMs: () => undefined,
-    countStale: () => {},
-    knowsLeader: () => true,
-    nowMs: () => 0,
-    generation: () => 1,
-    serve: async () => RESPONSE,
-    failed: () => {},
-    ...options,
-  });
+const DEFAULTS = {
+  isReady: () => true,
+  isRead: () => true,
+  gate: (): MaybePromise<boolean> => Promise.resolve(true),
+  staleMs: (): number | undefined => undefined,
+  countStale: (_outcome: string) => {},
+  knowsLeader: () => true,
+  nowMs: () => 0,
+  generation: () => 1,
+  serve: async (_: Request): Promise<CoreResponse | undefined> => RESPONSE,
+  failed: (_text: string) => {},
+};
+
+function aStandby(given: Partial<typeof DEFAULTS> = {}): StandbyReads {
+  const world = { ...DEFAULTS, ...given };
+  const cells = {
+    generation: world.generation,
+    leader: () => +world.knowsLeader(),
+    auditBlocked: () => +!world.isReady(),
+  };
+  return new StandbyReads(
+    aForwardingNode({
+      data: { readsOnStandbys: true },
+      thread: {
+        status: { get: (cell: keyof typeof cells) => cells[cell]() },
+        clock: { monotonicMs: world.nowMs },
+        consensus: { followerGate: world.gate },
+        logger: { error: (_: string, { error }: { error: string }) => world.failed(error) },
+      },
+      paths: { isReadOfAnyNode: world.isRead },
+      pipeline: { readAsFollower: world.serve },
+      links: { meter: { staleRead: world.countStale } },
+      confirmed: { staleMs: world.staleMs() },
+    }),
+  );
 }
 
 const rejecting = (code: ErrorCode) => aStandby({ serve: () => Promise.reject(new VaultError(code, "no")) });
@@ -63,7 +87,7 @@ test("a fault of this node is logged, and the leader responds", async () => {
   const fault = new Error("a table is damaged");
   const standby = aStandby({ serve: () => Promise.reject(fault), failed: (error) => failures.push(error) });
   assert.equal(await standby.respond(aRead()), undefined);
-  assert.deepEqual(failures, [fault]);
+  assert.deepEqual(failures, [faultText(fault)]);
 });
 
 test("a response is dropped when a snapshot has replaced the state meanwhile", async () => {

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Forwarder } from "#apps/server/request/forwarding/forwarder.ts";
 import { LeaderGuess } from "#cluster/forwarding/leader-guess.ts";
-import { ForwardError, RelayedResponse } from "#cluster/forwarding/outcome.ts";
-import { ServeOrForward } from "#cluster/forwarding/serve-or-forward.ts";
+import { ForwardError, type Leader, RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import { aForwardingNode } from "#test/forwarding/a-forwarding-node.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
 const response = new RelayedResponse({ status: 204, contentType: undefined, headers: {}, body: undefined });
@@ -13,23 +14,14 @@ function aLostNode(leader: number | undefined) {
   const offers: [member: number, atMs: number][] = [];
   const candidates = () => [2, 3].map((id) => ({ id, apiAddress: "https://other:8200" }));
   const guess = new LeaderGuess({ isLost: () => true, candidates, nowMs: () => nowMs });
-  const node = new ServeOrForward<never>({
-    isLeading: () => false,
-    isSealed: () => false,
-    leader: () => undefined,
-    guess,
-    serve: () => assert.fail("it does not lead"),
-    forward: async ({ id, isGuess }) => {
-      assert.equal(isGuess, true, "the sender must know that this member may not lead");
-      offers.push([id, nowMs]);
-      if (id === leader) return response;
-      throw new ForwardError("not-executed", "not the leader");
-    },
-    clock: { monotonicMs: () => nowMs },
-    pause: async (ms) => {
-      nowMs += ms;
-    },
-  });
+  const forward = async ({ id, isGuess }: Leader) => {
+    assert.equal(isGuess, true, "the sender must know that this member may not lead");
+    offers.push([id, nowMs]);
+    if (id === leader) return response;
+    throw new ForwardError("not-executed", "not the leader");
+  };
+  const thread = { clock: { monotonicMs: () => nowMs }, pause: async (ms: number) => (nowMs += ms) };
+  const node = new Forwarder(aForwardingNode({ thread, links: { leader: undefined, guess, forward } }));
   return { offers, handle: async () => node.handle(aRequest()) };
 }
 

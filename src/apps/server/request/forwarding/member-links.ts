@@ -1,22 +1,24 @@
-// Sends the requests of this thread's clients to the leader, if that is another node.
+// This thread's connections to the other members: which of them leads, and how to reach and trust each.
 import { LeaderLinks } from "#cluster/forwarding/caller/leader-links.ts";
-import { CrashReports } from "#cluster/forwarding/crash-reports.ts";
+import { CrashReports, type CrashWatch } from "#cluster/forwarding/crash-reports.ts";
 import { forwardingProof } from "#cluster/forwarding/handshake.ts";
 import { LeaderGuess } from "#cluster/forwarding/leader-guess.ts";
-import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
-import { ResendGuard, type ResendGuardOptions } from "#cluster/forwarding/resend-guard.ts";
-import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
+import { ForwardError, type Leader, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import { dialTimeouts } from "#cluster/membership/network/pinned-dial.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { fillRandom } from "#lib/crypto/secure-random.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { EventRingReader } from "#storage/shared/event-ring.ts";
+import { Receipts } from "#storage/shared/receipts.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 import type { ForwardMeter } from "../../observability/metrics/forwarding.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
+import { MemberCalls } from "../members/member-calls.ts";
 
-export interface RequestForwardingOptions {
+export interface MemberLinksOptions {
   readonly data: Pick<RequestThreadData, "record" | "listeners" | "memory">;
   readonly thread: CoreResources;
   readonly peers: ClusterEndpoint;
@@ -30,37 +32,52 @@ const AROUND_BYTES = 1024 * 1024;
 export const MAX_FORWARDED_CALLS = 4096;
 /** Longer than the second after which `haveProvedSince` is called again. */
 const PROBE_ALL_MS = 3000;
+const RECEIPT_POLL_MS = 5;
 
-export class RequestForwarding {
+export class MemberLinks {
   /** For all requests on one connection. */
   readonly limits: Readonly<Record<"maxBytes" | "maxTotalBytes" | "maxCalls", number>>;
   readonly guess: LeaderGuess;
   readonly crashes: CrashReports;
-  readonly resends: ResendGuardOptions;
+  /** Whether this node is exiting because of its own error. */
+  readonly hasCrashed: CrashWatch;
+  readonly receipts: Receipts;
+  readonly meter: ForwardMeter;
+  readonly calls: MemberCalls;
   /** Set when the node begins to drain its requests. */
   isStopping = false;
-  readonly #options: RequestForwardingOptions;
+  readonly #options: MemberLinksOptions;
   readonly #links: LeaderLinks;
   #includesAllUntilMs = 0;
 
-  constructor(options: RequestForwardingOptions) {
-    const { clock, logger, status } = options.thread;
+  constructor(options: MemberLinksOptions) {
+    const { clock, status } = options.thread;
     this.#options = options;
     const maxRequestBytes = Math.max(...options.data.listeners.map(({ limits }) => limits.maxRequestBytes));
     const maxBytes = 2 * maxRequestBytes + AROUND_BYTES;
     this.limits = { maxBytes, maxTotalBytes: 4 * maxBytes, maxCalls: MAX_FORWARDED_CALLS };
     this.crashes = new CrashReports(options.data.memory.crashes);
-    this.resends = {
-      watchCrash: (id) => this.crashes.watch(id),
-      hasCrashed: this.crashes.watch(this.self),
-      countRefusal: (reason) => options.meter.refusedResend(reason),
-    };
+    this.hasCrashed = this.crashes.watch(this.self);
+    this.meter = options.meter;
+    this.receipts = new Receipts({
+      self: () => this.self,
+      ring: new EventRingReader(options.data.memory.receipts),
+      status,
+      fillRandom,
+      shortly: (callback) => setTimeout(callback, RECEIPT_POLL_MS).unref(),
+    });
     this.guess = new LeaderGuess({
       isLost: () => status.get("leader") === 0 && !status.isHalted,
       candidates: () => this.#successors().filter(({ id }) => this.#links.responds(id)),
       nowMs: () => clock.monotonicMs(),
     });
-    this.#links = new LeaderLinks({
+    this.#links = this.#makeLinks();
+    this.calls = new MemberCalls(this.#links, clock);
+  }
+
+  #makeLinks(): LeaderLinks {
+    const { clock, logger, status } = this.#options.thread;
+    return new LeaderLinks({
       leader: () => this.guess.current() ?? this.leader,
       successors: () => this.#successors(),
       connect: (leader) => this.#connect(leader),
@@ -68,10 +85,10 @@ export class RequestForwarding {
       limits: { ...this.limits, maxMessageBytes: MAX_MESSAGE_BYTES },
       clock,
       slackMs: () => status.get("slackMs"),
-      onEcho: (roundTripMs) => options.meter.echoed(roundTripMs),
+      onEcho: (roundTripMs) => this.meter.echoed(roundTripMs),
       silent: ({ id }, silentMs) => {
         const member = this.nameOf(id);
-        const address = options.peers.members.member(id)?.forwardingAddr;
+        const address = this.#options.peers.members.member(id)?.forwardingAddr;
         logger.named("forwarding").warn("a member is not responding on a connection: trying another one", {
           member,
           address,
@@ -92,24 +109,7 @@ export class RequestForwarding {
 
   /** @throws ForwardError */
   forward(leader: Leader, request: Request): Promise<RelayedResponse> {
-    return this.#options.meter.measure(() => this.#links.forward(leader, request));
-  }
-
-  /**
-   * Asks the leader whether the client may write there, before reading the body.
-   * @returns undefined: undecided @throws VaultError if the leader has crashed meanwhile
-   */
-  async admits(request: Request): Promise<boolean | undefined> {
-    const { leader } = this;
-    if (!leader || leader.isRedirectOnly) return undefined;
-    const query: Request = { ...request, admits: request.operation === "patch" ? "patch" : "update" };
-    const response = await new ResendGuard(this.resends)
-      .attempt(leader.id, () => this.#links.forward(leader, query))
-      .catch((error: unknown) => {
-        if (error instanceof VaultError) throw error;
-      });
-    if (response?.status === 403) return false;
-    return response?.status === 204 ? true : undefined;
+    return this.meter.measure(() => this.#links.forward(leader, request));
   }
 
   /** Whether this node leads, has applied all that was committed before, and is unsealed. */

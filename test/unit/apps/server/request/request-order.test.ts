@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
+import { Forwarder } from "#apps/server/request/forwarding/forwarder.ts";
+import { LeaderRequests } from "#apps/server/request/leader-requests.ts";
 import { RequestHandler, type RequestHandlerOptions } from "#apps/server/request/request-handler.ts";
 import { RequestQueues } from "#apps/server/request/request-queues.ts";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
@@ -11,10 +13,9 @@ import type { VaultError } from "#lib/base/vault-error.ts";
 import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { aForwardingNode } from "#test/forwarding/a-forwarding-node.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
-
-const data = { memory: { receipts: new SharedArrayBuffer(1024) } };
 
 test("a request that finds the node sealed reports that, even during an unseal", async () => {
   let looks = 0;
@@ -25,13 +26,11 @@ test("a request that finds the node sealed reports that, even during an unseal",
     respondSealed: async () => "sealed",
     handle: () => assert.fail("nobody has proved that this node's state is the latest"),
   };
-  const life = new RequestHandler({
+  const handler = new RequestHandler({
     thread: { barrier, status: {}, consensus: {} },
     parts: { pipeline, paths: { ofSystem: () => undefined } },
-    data,
-    forwarding: {},
   } as unknown as RequestHandlerOptions);
-  assert.equal(await life.serve({} as never, { respond: () => undefined } as never), "sealed");
+  assert.equal(await handler.serve({} as never, { respond: () => undefined } as never), "sealed");
 });
 
 test("a login counts once toward its quota, and takes no place in the queue if it exceeds the quota", async () => {
@@ -48,15 +47,13 @@ test("a login counts once toward its quota, and takes no place in the queue if i
     queued++;
     return login();
   };
-  const handler = new RequestHandler({
+  const handler = new LeaderRequests({
     thread: { status: { openLeaderTerm: 1 }, consensus: { readGate: () => true } },
     parts: { pipeline: core.thread.pipeline, paths: { loginMountOf: () => "approle" } },
     queues: { run, requireRoom() {} },
-    forwarding: {},
-    data,
-  } as unknown as RequestHandlerOptions);
+  } as never);
   const login = async () =>
-    handler.serveAsLeader(aRequest({ path: "auth/approle/login", operation: "update" }), "client");
+    handler.serve(aRequest({ path: "auth/approle/login", operation: "update" }), "client");
   const exceedsQuota = () => login().catch(({ message }: VaultError) => message.includes("quota exceeded"));
   const results = await core.node.turns.during(Promise.all(Array.from({ length: 4 }, exceedsQuota)));
   assert.deepEqual(results, [false, false, true, true]);
@@ -74,41 +71,41 @@ test("a standby holds a login beyond 256 forwarded ones, and still forwards othe
     seen.forwarded++;
     return request === login ? new Promise(() => {}) : Promise.resolve("written");
   };
-  const handler = new RequestHandler({
-    thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 } },
-    parts: {
+  const handler = new Forwarder(
+    aForwardingNode({
       paths: {
         loginMountOf: (asked: unknown) => (asked === login ? "approle" : undefined),
         isTransactional: () => false,
       },
-    },
-    forwarding: { leader: { id: 2 }, forward },
-    queues: new RequestQueues({ host, pendingWrites: () => 0 }),
-    confirmed: {},
-    data,
-  } as unknown as RequestHandlerOptions);
-  for (let sent = 0; sent < 257; sent++) void handler.serveOwn(login);
+      links: { forward },
+      queues: new RequestQueues({ host, pendingWrites: () => 0 }),
+    }),
+  );
+  for (let sent = 0; sent < 257; sent++) void handler.handle(login);
   host.turns(100);
-  assert.equal(await handler.serveOwn(aRequest({ path: "kv/a", operation: "update" })), "written");
+  assert.equal(await handler.handle(aRequest({ path: "kv/a", operation: "update" })), "written");
   assert.deepEqual(seen, { forwarded: 257, rejected: 0 });
 });
 
 test("a login that has waited on a standby goes to the leader of that moment", async () => {
   const host = new ManualAdmission(new MemoryBudget(2 ** 30));
-  const forwarding = { leader: { id: 2 }, forward: async ({ id }: { id: number }) => `served by ${id}` };
-  const handler = new RequestHandler({
-    thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 }, pause: async () => {} },
-    parts: {
+  let leader = { id: 2 };
+  const forward = async ({ id }: { id: number }) => `served by ${id}`;
+  const handler = new Forwarder(
+    aForwardingNode({
       paths: { loginMountOf: () => "approle", isTransactional: () => false, onlyReads: () => false },
-    },
-    forwarding,
-    queues: new RequestQueues({ host, pendingWrites: () => 0 }),
-    confirmed: {},
-    data,
-  } as unknown as RequestHandlerOptions);
-  const response = handler.serveOwn(aRequest({ path: "auth/approle/login", operation: "update" }));
+      links: {
+        forward,
+        get leader() {
+          return leader;
+        },
+      },
+      queues: new RequestQueues({ host, pendingWrites: () => 0 }),
+    }),
+  );
+  const response = handler.handle(aRequest({ path: "auth/approle/login", operation: "update" }));
   await setImmediate();
-  forwarding.leader = { id: 3 };
+  leader = { id: 3 };
   for (let turn = 0; turn < 3; turn++, await setImmediate()) host.turns(1);
   assert.equal(await response, "served by 3");
 });
@@ -120,15 +117,13 @@ test("a login that has waited in the queue is not executed in a later term", asy
     return login();
   };
   const pipeline = { admit() {}, handle: () => assert.fail("the proof of leadership is outdated") };
-  const handler = new RequestHandler({
+  const handler = new LeaderRequests({
     thread: { status, consensus: { readGate: () => true } },
     parts: { pipeline, paths: { loginMountOf: () => "approle" } },
     queues: { run, requireRoom() {} },
-    forwarding: {},
-    data,
-  } as unknown as RequestHandlerOptions);
+  } as never);
   const login = aRequest({ path: "auth/approle/login", operation: "update" });
-  await assert.rejects(async () => handler.serveAsLeader(login, "client"), { code: "no_leader" });
+  await assert.rejects(async () => handler.serve(login, "client"), { code: "no_leader" });
 });
 
 function ofClient(fields: Partial<Request>): Request {
@@ -139,7 +134,7 @@ function ofClient(fields: Partial<Request>): Request {
 function aLaggingLeader() {
   const host = new ManualAdmission(new MemoryBudget(2 ** 30));
   const state = { pendingWrites: 512, openLeaderTerm: 1, started: [] as string[] };
-  const handler = new RequestHandler({
+  const handler = new LeaderRequests({
     thread: { status: state, consensus: { readGate: () => true } },
     parts: {
       pipeline: { handle: ({ path }: Request) => new Promise(() => state.started.push(path)) },
@@ -150,11 +145,9 @@ function aLaggingLeader() {
       },
     },
     queues: new RequestQueues({ host, pendingWrites: () => state.pendingWrites }),
-    forwarding: {},
-    data,
-  } as unknown as RequestHandlerOptions);
+  } as never);
   const send = async (path: string, operation: Request["operation"] = "update") =>
-    handler.serveAsLeader(ofClient({ path, operation }), "client");
+    handler.serve(ofClient({ path, operation }), "client");
   return { host, state, send };
 }
 
@@ -190,19 +183,16 @@ test("5,000 requests for a hung mount leave a standby's stream open to another m
   let hung = 0;
   const forward = async (_: unknown, { path }: Request) =>
     path === "hung" ? new Promise(() => hung++) : "written";
-  const handler = new RequestHandler({
-    thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 } },
-    parts: {
+  const handler = new Forwarder(
+    aForwardingNode({
       paths: { loginMountOf() {}, mountOf: ({ path }: Request) => path, isTransactional: () => false },
-    },
-    forwarding: { leader: { id: 2 }, forward },
-    queues: new RequestQueues({ host, pendingWrites: () => 0 }),
-    confirmed: {},
-    data,
-  } as unknown as RequestHandlerOptions);
+      links: { forward },
+      queues: new RequestQueues({ host, pendingWrites: () => 0 }),
+    }),
+  );
   for (let sent = 0; sent < 5000; sent++)
-    void handler.serveOwn(ofClient({ path: "hung", operation: "update" }));
-  const other = handler.serveOwn(ofClient({ path: "kv", operation: "update" }));
+    void handler.handle(ofClient({ path: "hung", operation: "update" }));
+  const other = handler.handle(ofClient({ path: "kv", operation: "update" }));
   await setImmediate();
   host.turns(100);
   assert.equal(await other, "written");

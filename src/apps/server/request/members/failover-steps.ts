@@ -10,14 +10,13 @@ import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
 import type { Rpc } from "../../links/rpc.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
-import { queryMember } from "./member-request.ts";
-import type { RequestForwarding } from "./request-forwarding.ts";
+import type { MemberLinks } from "../forwarding/member-links.ts";
 
 export interface SiteStepsOptions {
   readonly thread: Pick<CoreResources, "status" | "clock" | "pause">;
   readonly main: Rpc<MainMethods>;
   readonly peers: ClusterEndpoint;
-  readonly forwarding: Pick<RequestForwarding, "self" | "forward">;
+  readonly links: Pick<MemberLinks, "self" | "calls">;
 }
 
 /** A step waits only for disks and threads. */
@@ -34,16 +33,13 @@ export class SiteSteps {
   }
 
   /** Runs the step on a node of this site, possibly this one. @throws VaultError if rejected; ForwardError */
-  async ask({ incarnation, apiAddr }: MemberView, step: SiteStep): Promise<NodeState> {
-    const { forwarding, thread } = this.#options;
-    if (incarnation === forwarding.self) return this.#takeInTime(step);
+  async ask({ incarnation }: MemberView, step: SiteStep): Promise<NodeState> {
+    const { links, thread } = this.#options;
+    if (incarnation === links.self) return this.#takeInTime(step);
     const nowMs = thread.clock.monotonicMs();
-    const to = { id: incarnation, apiAddress: apiAddr };
-    const send = () =>
-      queryMember(forwarding, thread.clock, { to, question: step, untilMs: nowMs + TIMEOUT_MS });
     for (;;) {
       try {
-        return (await send()) as NodeState;
+        return await links.calls.call(incarnation, "FailoverStep", step, TIMEOUT_MS);
       } catch (error) {
         // A busy node may need several connections, and all steps may be repeated.
         const isLost = thread.clock.monotonicMs() - nowMs > LOST_MS;
@@ -82,8 +78,8 @@ export class SiteSteps {
   }
 
   async #state(): Promise<NodeState> {
-    const { peers, thread, forwarding } = this.#options;
-    const { self } = forwarding;
+    const { peers, thread, links } = this.#options;
+    const { self } = links;
     const { members, consensus } = peers;
     const [end, { progress, leader }] = await Promise.all([
       consensus.call("logEnd"),

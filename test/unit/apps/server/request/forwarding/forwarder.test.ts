@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { LEADER_WAIT_MS } from "#apps/server/request/forwarding/resend-limits.ts";
 import { ForwardError, Redirection, UploadDeclined } from "#cluster/forwarding/outcome.ts";
-import { LEADER_WAIT_MS } from "#cluster/forwarding/serve-or-forward.ts";
 import { statusOf } from "#http-api/write-response.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";

@@ -1,16 +1,15 @@
 // A real pipeline executes each forwarded request, and its response is lost.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { forwardTracked } from "#apps/server/request/forwarding/tracked-forwarding.ts";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { ForwardError, RelayedResponse } from "#cluster/forwarding/outcome.ts";
-import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
-import { receiptOf, receiptOfUse, responseIn, useIn } from "#core/pipeline/receipt.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { writeOutcome } from "#http-api/write-response.ts";
-import { open } from "#lib/crypto/aes-gcm.ts";
 import { fillRandom } from "#lib/crypto/secure-random.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import type { Proposal } from "#storage/consensus.ts";
 import { EventRingReader, EventRingWriter } from "#storage/shared/event-ring.ts";
@@ -20,7 +19,8 @@ import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
 import { accountsCore } from "#test/effects/accounts-core.ts";
-import { wrapped, wrappingCore } from "../../core/wrapping/wrapping-core.ts";
+import { aForwardingNode } from "#test/forwarding/a-forwarding-node.ts";
+import { wrapped, wrappingCore } from "../../../../core/wrapping/wrapping-core.ts";
 
 const WRITE: TestRequest = { method: "POST", path: "kv/data/a", body: { data: { password: "hunter2" } } };
 
@@ -50,7 +50,6 @@ async function aStandby(given?: TestCore) {
 interface Loss {
   /** How many of the request's proposals commit. */
   readonly commits?: number;
-  readonly outcome?: ForwardError["outcome"];
   readonly response?: RelayedResponse;
   /** Default: the standby applies an entry of the next term. */
   readonly afterward?: () => void;
@@ -58,7 +57,7 @@ interface Loss {
 
 function lose(standby: Awaited<ReturnType<typeof aStandby>>, asked: TestRequest, loss: Loss = {}) {
   const { core, memory, status, ring } = standby;
-  const { commits = 99, outcome = "in-log", afterward = () => status.set("appliedTerm", 3) } = loss;
+  const { commits = 99, afterward = () => status.set("appliedTerm", 3) } = loss;
   const seen = { proposals: [] as Proposal[], original: undefined as CoreResponse | undefined, nowMs: 0 };
   const stop = core.consensus.intercept((proposal) => {
     if (seen.proposals.push(proposal) > commits) return { kind: "not-leader" };
@@ -69,25 +68,32 @@ function lose(standby: Awaited<ReturnType<typeof aStandby>>, asked: TestRequest,
     seen.nowMs += 500;
     setImmediate(callback);
   };
-  const forwarding = new TrackedForwarding({
-    receipts: new Receipts({ self: () => 1, ring: new EventRingReader(memory), status, fillRandom, shortly }),
+  const forward = async (_: unknown, request: Request) => {
+    const handled = (async () => core.thread.pipeline.handle(request))();
+    seen.original = await core.node.turns.during(handled).catch(() => undefined);
+    stop();
+    afterward();
+    throw new ForwardError("in-log", "the connection broke", loss.response);
+  };
+  const receipts = new Receipts({
+    self: () => 1,
+    ring: new EventRingReader(memory),
     status,
-    clock: { monotonicMs: () => seen.nowMs },
-    isTransactional: () => true,
-    hasEffects: () => true,
-    leaderWaitMs: () => 2000,
-    send: async (_, request) => {
-      const handled = (async () => core.thread.pipeline.handle(request))();
-      seen.original = await core.node.turns.during(handled).catch(() => undefined);
-      stop();
-      afterward();
-      throw new ForwardError(outcome, "the connection broke", loss.response);
-    },
-    responseIn,
-    useIn,
-    audit: (request, response) => core.thread.pipeline.auditCommitted(request, response),
+    fillRandom,
+    shortly,
   });
-  return { seen, result: forwarding.forward({ id: 2, apiAddress: "" }, asRequest(asked, core.rootToken)) };
+  const { pipeline } = core.thread;
+  const node = aForwardingNode({
+    thread: {
+      status,
+      clock: { monotonicMs: () => seen.nowMs },
+      pause: async (ms: number) => (seen.nowMs += ms),
+    },
+    paths: { isTransactional: () => true, onlyReads: () => false },
+    pipeline: { auditCommitted: pipeline.auditCommitted.bind(pipeline) },
+    links: { receipts, forward },
+  });
+  return { seen, result: forwardTracked(node, { id: 2, apiAddress: "" }, asRequest(asked, core.rootToken)) };
 }
 
 const COMMITTED: Record<string, TestRequest> = {
@@ -247,15 +253,6 @@ test("a use is not resumed while the ticket's term may still commit the request"
   assert.deepEqual([error.code, error instanceof InterruptedAfterUse], ["outcome_unknown", false]);
 });
 
-test("a standby of version 0.3.0 cannot decrypt a use or a raw response, so it reports 409", () => {
-  const ticket = { id: new Uint8Array(20), key: new Uint8Array(32), term: 2 };
-  const raw = { response: { raw: { contentType: "text/plain", body: Uint8Array.of(1) } } } as CoreResponse;
-  for (const { bytes } of [receiptOfUse(ticket, Uint8Array.of(1)), receiptOf(ticket, raw)]) {
-    assert.ok(bytes.length > ticket.id.length);
-    assert.equal(open(ticket.key, bytes.subarray(ticket.id.length), ticket.id), undefined);
-  }
-});
-
 const CREDENTIALS: TestRequest = { method: "GET", path: "app/creds/a" };
 
 for (const commits of [0, 2]) {
@@ -282,12 +279,6 @@ for (const [name, asked] of Object.entries({
 test("a request that only the standby considers transactional is not resent once it has begun", async () => {
   const withMfa = { ...WRITE, headers: { "x-vault-mfa": "duo" } };
   await assert.rejects(lose(await aStandby(), withMfa, { commits: 1 }).result, { code: "outcome_unknown" });
-});
-
-test("a missing receipt proves nothing about a leader of an earlier release", async () => {
-  await assert.rejects(lose(await aStandby(), WRITE, { commits: 0, outcome: "unknown" }).result, {
-    outcome: "unknown",
-  });
 });
 
 const LARGEST_RECEIPT = { index: 9, logTimeMs: 0, bytes: new Uint8Array(MAX_RECEIPT_BYTES) };
