@@ -38,7 +38,7 @@ export async function replaceNode(cluster: BulkCluster): Promise<Figures> {
   const node = leader === 2 ? 1 : 2;
   await servers.stop(node, "SIGKILL");
   servers.erase(node);
-  const peer = { server_id: String(servers.targetOf(node).port) };
+  const peer = { server_id: `node${node + 1}` };
   (await cluster.root(leader).put("/v1/sys/storage/raft/remove-peer", peer)).expect(200, 204);
   return await timed(cluster, leader, async (elapsed) => {
     await servers.restart(node);

@@ -1,10 +1,23 @@
 // One node of a test's cluster, as a process with a configuration file of its own.
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import { NodeProcess } from "#test/server/node-process.ts";
 
-export interface ClusterNodeOptions {
+/** What all nodes of a cluster have in common. */
+export interface SharedNodeOptions {
+  /** The program, if not this checkout's: another release, Vault or OpenBao. */
+  readonly launcher?: string | undefined;
+  /** Of `server`. */
+  readonly flags?: readonly string[] | undefined;
+  /** The listeners use the self-signed `tls.crt` and `tls.key` in the cluster's folder. */
+  readonly hasTls?: boolean | undefined;
+  /** Members address each other by names in this domain, which must resolve to their host. */
+  readonly domain?: string | undefined;
+  readonly maxOutputLength?: number | undefined;
+}
+
+export interface ClusterNodeOptions extends SharedNodeOptions {
   readonly name: string;
   readonly folder: string;
   readonly port: number;
@@ -19,7 +32,6 @@ export interface ClusterNodeOptions {
   /** What it advertises, if not the address of its own listener. */
   readonly apiAddress?: string | undefined;
   readonly env?: Readonly<Record<string, string>>;
-  readonly launcher?: string | undefined;
   /** By default this machine's own network, where it listens on loopback. */
   readonly place?: Place | undefined;
 }
@@ -44,15 +56,18 @@ export class ClusterNode extends NodeProcess {
   readonly #options: ClusterNodeOptions;
 
   constructor(options: ClusterNodeOptions) {
-    const { name, folder, port, env, launcher, config, place = HERE } = options;
+    const { name, folder, port, config, flags = [], hasTls, place = HERE } = options;
     const configPath = join(folder, `${name}.hcl`);
-    super({ flags: [`-config=${configPath}`], env, launcher, enter: place.enter });
+    super({ ...options, flags: [`-config=${configPath}`, ...flags], enter: place.enter });
     this.#options = options;
     this.name = name;
-    this.address = `http://${place.host}:${port}`;
+    this.address = addressOf(port, place.host, hasTls);
     this.configPath = configPath;
     this.dataDirectory = join(folder, name);
-    this.client = new HttpClient({ address: this.address });
+    this.client = new HttpClient({
+      address: this.address,
+      ca: hasTls ? readFileSync(join(folder, "tls.crt"), "utf8") : undefined,
+    });
     mkdirSync(folder, { recursive: true });
     this.configure(config);
   }
@@ -81,9 +96,24 @@ export class ClusterNode extends NodeProcess {
   }
 }
 
+export function addressOf(port: number, host: string, hasTls?: boolean): string {
+  return `${hasTls ? "https" : "http"}://${host}:${port}`;
+}
+
 function configText(options: ClusterNodeOptions, dataDirectory: string): string {
-  const { name, port, config, storage, sharedStorage, reachedAt = port + 1 } = options;
+  const {
+    name,
+    folder,
+    port,
+    config,
+    storage,
+    sharedStorage,
+    hasTls,
+    domain,
+    reachedAt = port + 1,
+  } = options;
   const { host } = options.place ?? HERE;
+  const tls = `tls_cert_file = "${folder}/tls.crt"\n  tls_key_file = "${folder}/tls.key"`;
   const raft = `storage "raft" {
   path    = "${dataDirectory}"
   node_id = "${name}"
@@ -93,10 +123,10 @@ function configText(options: ClusterNodeOptions, dataDirectory: string): string 
 listener "tcp" {
   address         = "${host}:${port}"
   cluster_address = "${host}:${port + 1}"
-  tls_disable     = true
+  ${hasTls ? tls : "tls_disable     = true"}
 }
-api_addr     = "${options.apiAddress ?? `http://${host}:${port}`}"
-cluster_addr = "${host}:${reachedAt}"
+api_addr     = "${options.apiAddress ?? addressOf(port, host, hasTls)}"
+cluster_addr = "https://${domain ? `${name}.${domain}` : host}:${reachedAt}"
 ${config}
 `;
 }

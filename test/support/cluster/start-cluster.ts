@@ -9,9 +9,16 @@ import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
 import { freePort } from "#test/server/free-port.ts";
 import { until } from "#test/until.ts";
-import { ClusterNode, type ClusterNodeOptions, HERE, type Place } from "./cluster-node.ts";
+import {
+  addressOf,
+  ClusterNode,
+  type ClusterNodeOptions,
+  HERE,
+  type Place,
+  type SharedNodeOptions,
+} from "./cluster-node.ts";
 
-export interface ClusterOptions {
+export interface ClusterOptions extends SharedNodeOptions {
   readonly nodes: number;
   /** How many of them get a vote; all by default. */
   readonly voters?: number;
@@ -37,8 +44,6 @@ export interface ClusterOptions {
   readonly placeOf?: (name: string) => Place;
   /** Environment of the node with this name. */
   readonly envOf?: (name: string) => Readonly<Record<string, string>>;
-  /** The program, if not that of this checkout. */
-  readonly launcher?: string;
   /** With the nodes' data in folders named like them; the caller that gives a folder removes it. */
   readonly folder?: string;
 }
@@ -71,8 +76,7 @@ export class TestCluster implements AsyncDisposable {
     this.nodes = [...nodes];
   }
 
-  /** One more, which is not started yet. @param options where it looks for the others, above all */
-  /** @param options a node with the name of another one needs a folder of its own */
+  /** One more node, which is not started yet. @param options a node with the name of another one needs a folder of its own */
   async add(
     options: Pick<ClusterNodeOptions, "storage" | "env" | "place"> &
       Partial<Pick<ClusterNodeOptions, "name" | "folder">>,
@@ -171,13 +175,15 @@ export class TestCluster implements AsyncDisposable {
   }
 }
 
-/** Node processes that run and are in no cluster yet. */
-export async function startNodes(options: ClusterOptions): Promise<TestCluster> {
+/** Configured nodes, which are not started yet. */
+export async function prepareNodes(options: ClusterOptions): Promise<TestCluster> {
   const folder = options.folder ?? mkdtempSync(join(tmpdir(), "coffer-cluster-"));
   const ports = await Promise.all(Array.from({ length: options.nodes }, () => freePort()));
   const config = `${sealOf(options, folder)}\n${options.config ?? ""}`;
   const placeOf = (at: number): Place => options.placeOf?.(`node${at + 1}`) ?? HERE;
-  const others = ports.map((port, at) => retryJoin(port, placeOf(at).host));
+  const others = ports.map((port, at) =>
+    retryJoin(port, placeOf(at).host, options.hasTls ? join(folder, "tls.crt") : undefined),
+  );
   const joins = options.joins === false ? "" : others.join("\n");
   const nodes = ports.map((port, at) => {
     const name = `node${at + 1}`;
@@ -185,26 +191,29 @@ export async function startNodes(options: ClusterOptions): Promise<TestCluster> 
     const env = options.envOf?.(name) ?? {};
     const storage = `${joins}\n${options.storageOf?.(name) ?? ""}`;
     const own = `${config}\n${options.configOf?.(name) ?? ""}`;
-    const { sharedStorage, launcher } = options;
     const place = placeOf(at);
     return new ClusterNode({
+      ...options,
       name,
       folder,
       port,
       config: own,
       storage,
-      sharedStorage,
       reachedAt,
       apiAddress: options.apiAddressOf?.(name),
       env,
-      launcher,
       place,
     });
   });
   options.network?.attach(nodes);
-  const cluster = new TestCluster(nodes, { folder, ownsFolder: options.folder === undefined, config });
+  return new TestCluster(nodes, { folder, ownsFolder: options.folder === undefined, config });
+}
+
+/** Node processes that run and are in no cluster yet. */
+export async function startNodes(options: ClusterOptions): Promise<TestCluster> {
+  const cluster = await prepareNodes(options);
   try {
-    await Promise.all(nodes.map((node) => node.start()));
+    await Promise.all(cluster.nodes.map((node) => node.start()));
   } catch (error) {
     await cluster[Symbol.asyncDispose]();
     throw error;
@@ -227,7 +236,10 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
 }
 
 /** Initializes the first node; the others join automatically, with a Shamir seal once they are given the keys. */
-async function initialize(cluster: TestCluster, { seal, keys }: ClusterOptions): Promise<void> {
+export async function initialize(
+  cluster: TestCluster,
+  { seal, keys }: Pick<ClusterOptions, "seal" | "keys">,
+): Promise<void> {
   const { shares, threshold } = keys ?? { shares: 1, threshold: 1 };
   const isShamir = seal === "shamir";
   const options = isShamir
@@ -236,7 +248,7 @@ async function initialize(cluster: TestCluster, { seal, keys }: ClusterOptions):
   const made = (await cluster.node(0).client.put("/v1/sys/init", options)).expect(200).json;
   cluster.rootToken = made.root_token;
   cluster.keys = isShamir ? made.keys_base64 : made.recovery_keys_base64;
-  if (isShamir) for (const node of cluster.nodes) await unseal(cluster, node);
+  if (isShamir) for (const node of cluster.running) await unseal(cluster, node);
 }
 
 /** With the keys of a Shamir seal, as soon as the node knows which cluster they are for. */
@@ -269,6 +281,7 @@ function sealConfig(keyFile: string): string {
 }`;
 }
 
-export function retryJoin(port: number, host = HERE.host): string {
-  return `retry_join { leader_api_addr = "http://${host}:${port}" }`;
+export function retryJoin(port: number, host = HERE.host, caFile?: string): string {
+  const trust = caFile ? `\n leader_ca_cert_file = "${caFile}"` : "";
+  return `retry_join {\n leader_api_addr = "${addressOf(port, host, !!caFile)}"${trust}\n }`;
 }

@@ -13,6 +13,7 @@ export interface NodeProcessOptions {
   readonly cwd?: string;
   readonly launcher?: string | undefined;
   readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly maxOutputLength?: number | undefined;
   /** What it prints as soon as it takes connections. */
   readonly greeting?: RegExp;
 }
@@ -45,10 +46,10 @@ export class NodeProcess {
 
   /** @throws Error with what it said when it does not start */
   async start(): Promise<void> {
-    const { flags, enter = [], cwd, env, greeting = /server started!/ } = this.#options;
+    const { flags, enter = [], cwd, env, maxOutputLength, greeting = /server started!/ } = this.#options;
     this.#earlier = this.output;
     const [program = "", ...args] = [...enter, this.launcher, "server", ...flags];
-    this.#process = new PrintingProcess(program, args, { cwd, env });
+    this.#process = new PrintingProcess(program, args, { cwd, env, maxOutputLength });
     await this.printed(greeting);
   }
 

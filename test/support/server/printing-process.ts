@@ -15,6 +15,8 @@ export interface ProcessOptions {
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Signals also reach the programs that it starts, as those of a shell. */
   readonly isGroup?: boolean;
+  /** Later output is read and dropped. */
+  readonly maxOutputLength?: number | undefined;
 }
 
 /**
@@ -33,7 +35,8 @@ export class PrintingProcess {
   #output = "";
   #hasEnded = false;
 
-  constructor(program: string, args: readonly string[], { cwd, env, isGroup = false }: ProcessOptions = {}) {
+  constructor(program: string, args: readonly string[], options: ProcessOptions = {}) {
+    const { cwd, env, isGroup = false, maxOutputLength = Number.POSITIVE_INFINITY } = options;
     this.#isGroup = isGroup;
     this.#child = spawn(program, args, {
       stdio: ["ignore", "pipe", "pipe"],
@@ -44,7 +47,7 @@ export class PrintingProcess {
     // Decoded as one text: a letter may lie in two chunks.
     for (const stream of [this.#child.stdout, this.#child.stderr])
       stream?.setEncoding("utf8").on("data", (text: string) => {
-        this.#output += text;
+        if (this.#output.length < maxOutputLength) this.#output += text;
       });
     running.add(this);
     this.#ended = new Promise((resolve) => {
