@@ -23,7 +23,7 @@ import { cacheBytesOf } from "../main/resource-plan.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { takeProfile } from "../observability/profiling/take-profile.ts";
 import { ClusterEndpoint } from "../request/cluster-endpoint.ts";
-import { catchUpWithLeader } from "../request/forwarding/catch-up.ts";
+import { catchUpWithLeader } from "../request/forwarding/local-requests.ts";
 import { ListenerSet } from "../request/listener-set.ts";
 import { RequestServer } from "../request/request-server.ts";
 import { createThreadCore } from "../request/thread-core.ts";

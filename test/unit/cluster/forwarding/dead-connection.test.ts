@@ -72,7 +72,7 @@ test("a leader that no connection reaches counts as unreachable, until one does 
   await until("it is reached again", () => pair.links.reaches(pair.leader.id) || undefined);
 });
 
-test("what arrives after its client has heard that it took too long is not executed", async () => {
+test("a request that arrives after its client's timeout is not executed", async () => {
   await using there = await aPairThroughFlows({ silence: NEVER });
   const { pair, first, served } = there;
   first.there.cut();
@@ -105,7 +105,7 @@ test("the leader gets the client's deadline, not the shorter timeout of the conn
   assert.ok(leftMs > 80_000 && leftMs <= 90_000, `${leftMs}`);
 });
 
-test("a request under way at the leader is over once its client has gone", async () => {
+test("the leader abandons a request once its client has disconnected", async () => {
   const asked: Request[] = [];
   await using pair = await aForwardingPair({
     serve: (request) => {

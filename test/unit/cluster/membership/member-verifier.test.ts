@@ -80,7 +80,7 @@ async function aNodeWithUnprovedMember() {
   };
 }
 
-test("a planted record raises the alarm, once, and its member is none", async (t) => {
+test("a forged member record raises one alarm, and is not trusted", async (t) => {
   using node = await aNodeWithUnprovedMember();
   t.mock.timers.enable({ apis: ["setTimeout"] });
   node.look();
@@ -91,7 +91,7 @@ test("a planted record raises the alarm, once, and its member is none", async (t
   assert.deepEqual([node.alarms(), node.verifier.forgeries], [1, 1]);
 });
 
-test("a record that was put right and is altered again raises the alarm again", async (t) => {
+test("a corrected record that is altered again raises another alarm", async (t) => {
   using node = await aNodeWithUnprovedMember();
   const lookLong = (): void => {
     t.mock.timers.enable({ apis: ["setTimeout"] });
@@ -144,7 +144,7 @@ test("an unproved member may take part in a failover only while a restore is pen
   assert.deepEqual(node.verifier.unforged, [MEMBER]);
 });
 
-test("the ticket of an archive that was taken in long ago excuses nobody", async (t) => {
+test("the ticket of a completed restore excuses no unproved member", async (t) => {
   using node = await aNodeWithUnprovedMember();
   await node.putTicket(2);
   await node.takeIn();

@@ -12,7 +12,7 @@ const contact = {
 const record = { ...contact, incarnation: 3, nodeId: "node3", wantsVote: true, joinedAtMs: 0 };
 const isFree = (): boolean => false;
 
-test("a record that says what its member says stays as it is", () => {
+test("a record that matches its member's report is unchanged", () => {
   assert.equal(updatedRecord(record, { reported: { ...contact, nodeId: "node3" } }, isFree), undefined);
   assert.equal(updatedRecord(record, { reported: undefined }, isFree), undefined);
 });

@@ -1,5 +1,6 @@
 // Node-local requests, such as sys/loggers, are never forwarded. The node still checks their tokens, so it
 // must first confirm that it has applied every acknowledged revocation.
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { confirmCurrentState } from "#core/state/current-state.ts";
 import { STALLED_WRITE_MS } from "#core/verification/conditions/node-rules.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -42,4 +43,24 @@ export function admitLocally(
 
 function cannotStore(status: LocalNode["thread"]["status"]): boolean {
   return status.get("logWaitMs") >= STALLED_WRITE_MS || diskSpaceOf(status.get("diskRoom")) === "none";
+}
+
+/** A standby that cannot reach the leader uses what it has: the request itself is checked later. */
+const WAIT_MS = 1000;
+
+/**
+ * Waits until this standby has applied every acknowledged write, for settings that it applies itself, such as
+ * CORS. `undefined`: no wait is needed.
+ */
+export function catchUpWithLeader({
+  status,
+  barrier,
+  consensus,
+  pause,
+}: Pick<CoreResources, "status" | "barrier" | "consensus" | "pause">): Promise<unknown> | undefined {
+  if (status.isOpenLeader || barrier.isSealed) return undefined;
+  const gate = consensus.followerGate();
+  if (!(gate instanceof Promise)) return undefined;
+  const done = new AbortController();
+  return Promise.race([gate.catch(() => false), pause(WAIT_MS, done.signal)]).finally(() => done.abort());
 }

@@ -14,7 +14,7 @@ const text = (bytes: Uint8Array | undefined): string => new TextDecoder().decode
 const outcomeIs = (outcome: ForwardError["outcome"]) => (error: unknown) =>
   error instanceof ForwardError && error.outcome === outcome;
 
-test("a forwarded request is answered as the leader answers it", async () => {
+test("a forwarded request gets the leader's response", async () => {
   const seen: Request[] = [];
   await using pair = await aForwardingPair({
     serve: (request) => {
@@ -29,7 +29,7 @@ test("a forwarded request is answered as the leader answers it", async () => {
   assert.equal(seen[0]?.connection.remoteAddress, "10.1.2.3");
 });
 
-test("many at once keep their answers apart, large ones among them", async () => {
+test("concurrent requests get their own responses, also large ones", async () => {
   await using pair = await aForwardingPair({
     serve: async ({ path, parameters }) => {
       const data = parameters.get("data");
@@ -66,7 +66,7 @@ test("a receiver that does not hold the barrier's keys never sees a request", as
   assert.equal(served, 0);
 });
 
-test("a caller that does not hold them is sent away unheard", async () => {
+test("a caller without the barrier's keys is rejected", async () => {
   // It believes whatever the receiver says, and proves nothing.
   const lies = keyOf("barrier");
   let asked = 0;
@@ -86,7 +86,7 @@ test("a sealed node forwards nothing, and nothing is forwarded to one", async ()
   }
 });
 
-test("a leader that is killed leaves what it had unknown, and what it had not yet is surely not executed", async () => {
+test("after a leader is killed, sent requests have an unknown outcome, and unsent ones are not executed", async () => {
   let arrived = (): void => {};
   const arrival = new Promise<void>((resolve) => {
     arrived = resolve;
@@ -104,12 +104,12 @@ test("a leader that is killed leaves what it had unknown, and what it had not ye
   await assert.rejects(pair.links.forward(pair.leader, aRequest()), outcomeIs("not-executed"));
 });
 
-test("a leader that says it has not executed a request is believed", async () => {
+test("a request that the leader declines counts as not executed", async () => {
   await using pair = await aForwardingPair({ serve: () => ({ ...said(""), isNotExecuted: true }) });
   await assert.rejects(pair.links.forward(pair.leader, aRequest()), outcomeIs("not-executed"));
 });
 
-test("a leader that hangs is given up a while after somebody else leads", async () => {
+test("requests to a hung leader fail soon after another node leads", async () => {
   await using pair = await aForwardingPair({ serve: () => new Promise<ForwardedResponse>(() => {}) });
   const hanging = pair.links.forward(pair.leader, aRequest());
   setTimeout(() => pair.lead({ id: 33, apiAddress: "" }), 50);
@@ -118,7 +118,7 @@ test("a leader that hangs is given up a while after somebody else leads", async 
   assert.ok(performance.now() - startedAt > 500, "one that stepped down has time to finish");
 });
 
-test("a member has time to answer about itself, whoever leads", async () => {
+test("a call for any member is not abandoned because another node leads", async () => {
   await using pair = await aForwardingPair({
     serve: () => new Promise((resolve) => setTimeout(resolve, 1300, said("{}"))),
   });
@@ -129,7 +129,7 @@ test("a member has time to answer about itself, whoever leads", async () => {
   assert.equal(text(response.body), "{}");
 });
 
-test("an answer beyond the limit is no answer, and the link lives on", async () => {
+test("an oversized response fails its request, and the link stays open", async () => {
   await using pair = await aForwardingPair({
     serve: ({ path }) => said("x".repeat(path === "large" ? 200_000 : 10)),
     maxBytes: 100_000,
@@ -138,7 +138,7 @@ test("an answer beyond the limit is no answer, and the link lives on", async () 
   assert.equal((await pair.links.forward(pair.leader, aRequest())).status, 200);
 });
 
-test("a leader that stops answers what it has, and takes nothing more", async () => {
+test("a stopping leader completes its requests, and accepts no new ones", async () => {
   const waiting: ((response: ForwardedResponse) => void)[] = [];
   await using pair = await aForwardingPair({
     serve: () => new Promise<ForwardedResponse>((resolve) => waiting.push(resolve)),
@@ -154,7 +154,7 @@ test("a leader that stops answers what it has, and takes nothing more", async ()
   await left;
 });
 
-test("whoever may lead next is dialled before it does, and left alone when it may no more", async () => {
+test("a link stays open to a member only while it may lead next", async () => {
   await using pair = await aForwardingPair({ serve: () => said("done") });
   pair.lead(undefined);
   pair.succeed([pair.leader]);
@@ -168,7 +168,7 @@ test("whoever may lead next is dialled before it does, and left alone when it ma
   assert.deepEqual(pair.losses, ["it will not lead"]);
 });
 
-test("links are asked for signs of life, busy ones too, and nobody there is told from somebody silent", async () => {
+test("busy links are pinged too, and a missing member differs from a silent one", async () => {
   await using pair = await aForwardingPair({ serve: () => new Promise<ForwardedResponse>(() => {}) });
   const waiting = pair.links.forward(pair.leader, aRequest());
   const tookMs = await until("a sign of life", () => pair.echoes[0]);
@@ -179,7 +179,7 @@ test("links are asked for signs of life, busy ones too, and nobody there is told
   await until("an attempt in vain", () => pair.echoes.includes(undefined) || undefined);
 });
 
-test("a successor that cannot be reached is dialled again, not all the time", async () => {
+test("an unreachable successor is dialed again after a pause", async () => {
   await using pair = await aForwardingPair({ serve: () => said("") });
   await pair.kill();
   pair.succeed([pair.leader]);
@@ -201,7 +201,7 @@ async function aHangingRequest() {
   return { pair, lost };
 }
 
-test("a former leader whose process stands still is given up sooner than one that only takes its time", async () => {
+test("a frozen former leader is abandoned sooner than a slow one", async () => {
   const [still, slow] = [await aHangingRequest(), await aHangingRequest()];
   await using _still = still.pair;
   await using _slow = slow.pair;

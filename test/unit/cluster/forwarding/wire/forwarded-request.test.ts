@@ -28,20 +28,20 @@ test("a write keeps its query", () => {
   assert.equal(decodeRequest(encodeRequest(aRequest({ target })))?.target, target);
 });
 
-test("no token is no token, and an empty one is an empty one", () => {
+test("a missing token stays missing", () => {
   const { token: none, ...anonymous } = aRequest();
   assert.ok(none);
   assert.equal(decodeRequest(encodeRequest({ ...anonymous, token: undefined }))?.token, undefined);
 });
 
-test("what is no request or no answer is none", () => {
+test("invalid bytes decode to neither a request nor a response", () => {
   for (const bytes of [Uint8Array.of(0xff, 0xff, 0xff), new Uint8Array(), Uint8Array.of(0x12, 0x01, 0x78)]) {
     assert.equal(decodeRequest(bytes), undefined);
     assert.equal(decodeResponse(bytes), undefined);
   }
 });
 
-test("an answer without a body has none", () => {
+test("a response without a body decodes without one", () => {
   const response = new RelayedResponse({ status: 204, contentType: undefined, headers: {}, body: undefined });
   assert.deepEqual(decodeResponse(encodeResponse({ response, isNotExecuted: false })), {
     response,

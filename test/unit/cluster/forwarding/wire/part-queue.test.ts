@@ -17,7 +17,7 @@ test("a small request passes a large one that came first", () => {
   ]);
 });
 
-test("what is cut is put together again, whatever the sizes", () => {
+test("messages of any size are reassembled from their parts", () => {
   const queue = new PartQueue();
   const sizes = [0, 1, PART_BYTES - 1, PART_BYTES, PART_BYTES + 1, 3 * PART_BYTES + 5];
   const sent = new Map(sizes.map((size, at) => [at, bytesOf(size, at)]));
@@ -33,7 +33,7 @@ test("what is cut is put together again, whatever the sizes", () => {
   assert.deepEqual(new Map([...came].sort(([a], [b]) => a - b)), sent);
 });
 
-test("of a cancelled call only that is said", () => {
+test("a canceled call sends only its cancellation", () => {
   const queue = new PartQueue();
   queue.push(1, bytesOf(3 * PART_BYTES, 1));
   queue.take(1);
@@ -45,7 +45,7 @@ test("of a cancelled call only that is said", () => {
   assert.ok(queue.isEmpty);
 });
 
-test("a call that grows too large is given up, and what still comes of it is ignored", () => {
+test("an oversized call is dropped, and its later parts are ignored", () => {
   const assembly = new PartAssembly({ maxBytes: 100, maxTotalBytes: 1000 });
   const part = (isLast: boolean) => ({ call: 1, bytes: bytesOf(60, 1), isLast, isCancelled: false });
   assert.equal(assembly.add(part(false)), "incomplete");

@@ -45,7 +45,7 @@ const learner = (more: Partial<ObservedMember> = {}) => member(4, { isVoter: fal
 const three = [member(1), member(2), member(3)];
 const promotes4 = { kind: "promote", incarnations: [4] };
 
-test("a new member gets its vote once it was well for the stabilisation time", () => {
+test("a new member gets its vote once it has been healthy for the stabilization time", () => {
   const given = { stabilizationMs: 20_000 };
   assert.equal(step([...three, learner({ connectedForMs: 19_999 })], given), undefined);
   assert.deepEqual(step([...three, learner({ connectedForMs: 20_000 })], given), promotes4);
@@ -57,31 +57,31 @@ test("with fewer than three voters it gets its vote as soon as it has caught up"
   assert.equal(step([member(1), learner({ ...isNew, match: LAST - 101 })]), undefined);
 });
 
-test("who wants no vote, lags or is silent gets none", () => {
+test("a member that wants no vote, lags or is silent gets no vote", () => {
   assert.equal(step([...three, learner({ wantsVote: false })]), undefined);
   assert.equal(step([...three, learner({ match: LAST - 1001 })]), undefined);
   assert.equal(step([...three, learner({ heardMsAgo: 10_000 })]), undefined);
 });
 
-test("dead members go only where that was asked for, and after the time that was set", () => {
+test("dead members are removed only if cleanup is enabled, and after its threshold", () => {
   const members = [...three, dead(4)];
   assert.equal(step(members, { deadMs: MINUTE }), undefined);
   assert.deepEqual(step(members, CLEANS), { kind: "remove", incarnation: 4 });
   assert.equal(step(members, { ...CLEANS, deadMs: 3 * MINUTE }), undefined);
 });
 
-test("the least quorum stays, whoever is dead", () => {
+test("cleanup never goes below min_quorum", () => {
   assert.equal(step([...three, dead(4)], { ...CLEANS, minQuorum: 4 }), undefined);
   assert.equal(step([member(1), member(2), dead(3)], CLEANS), undefined);
 });
 
-test("a dead member without a vote goes in any case; half of the voters dead is no time for removals", () => {
+test("a dead non-voter is always removed, but no voter while half of them are dead", () => {
   const mute = dead(4, { isVoter: false, wantsVote: false });
   assert.deepEqual(step([member(1), member(2), dead(3), mute], CLEANS), { kind: "remove", incarnation: 4 });
   assert.equal(step([...three, dead(4), dead(5), dead(6)], CLEANS), undefined);
 });
 
-test("settings that would take the cluster apart are refused", () => {
+test("settings that would remove healthy members are rejected", () => {
   const faultOf = (given: Partial<AutopilotConfig>) => autopilotFault({ ...DEFAULT_AUTOPILOT, ...given });
   assert.match(faultOf({ ...CLEANS, minQuorum: 2 }) ?? "", /min_quorum must be set/);
   assert.match(faultOf({ ...CLEANS, deadMs: MINUTE - 1 }) ?? "", /less than 1m/);

@@ -44,7 +44,7 @@ test("it waits while half of the site is sealed, silent or behind, and names tho
   assert.equal(step([...geneva, first, second, { ...third, isHealthy: false }]).kind, "promote");
 });
 
-test("moved back before its end, it takes the votes that it gave", () => {
+test("a move that is reversed before its end withdraws the votes that it gave", () => {
   const half = [...geneva, member(4, "zurich", { isVoter: true })];
   assert.deepEqual(siteMoveStep(half, "geneva", LAST), {
     kind: "settle",

@@ -47,7 +47,7 @@ test("stale reads begin after an election timeout without a leader, and stop at 
   assert.equal(state.staleMs, undefined);
 });
 
-test("there are none after a restart that finds no leader, with a leader, and without the setting", async () => {
+test("no stale reads are served after a restart without a leader, with a leader, or without the setting", async () => {
   const restarted = aState(600_000);
   Object.assign(restarted.world, { isLinked: false, nowMs: 60_000 });
   await restarted.state.ask();

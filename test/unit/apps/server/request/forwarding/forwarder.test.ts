@@ -13,7 +13,7 @@ test("the leader serves at once, without a promise", () => {
   assert.equal(world.handle(), "here");
 });
 
-test("what sealing stopped hears of the seal, not of a missing leader", async () => {
+test("a request that sealing interrupts reports the seal, not a missing leader", async () => {
   const world = new World();
   world.leading = true;
   world.serve = () => {
@@ -24,7 +24,7 @@ test("what sealing stopped hears of the seal, not of a missing leader", async ()
   assert.equal(world.nowMs, 0);
 });
 
-test("another node forwards", async () => {
+test("a standby forwards to the leader", async () => {
   const world = new World();
   world.leader = THERE;
   assert.equal(await world.handle(), response);
@@ -139,7 +139,7 @@ test("a leader that cannot be reached for 2 s: the client is sent there", async 
   assert.ok(world.forwarded.length > 100);
 });
 
-test("leaders that change while none serves: that is said, and the client is sent to none of them", async () => {
+test("if leaders change while none serves, the client gets 503 instead of a redirect", async () => {
   const world = new World();
   world.leader = THERE;
   world.forward = () => {
@@ -153,7 +153,7 @@ test("leaders that change while none serves: that is said, and the client is sen
   assert.equal(statusOf("no_leader"), 503);
 });
 
-test("what the old leader has not executed is sent to the new one", async () => {
+test("a request that the old leader has not executed goes to the new one", async () => {
   const world = new World();
   world.leader = THERE;
   world.forward = () => {
@@ -165,7 +165,7 @@ test("what the old leader has not executed is sent to the new one", async () => 
   assert.deepEqual(world.forwarded, [2, 3]);
 });
 
-test("a write whose outcome is unknown is said to be that, and is never sent again", async () => {
+test("a write with an unknown outcome reports that, and is never resent", async () => {
   const world = new World();
   world.leader = THERE;
   world.forward = () => {
@@ -181,7 +181,7 @@ test("a write whose outcome is unknown is said to be that, and is never sent aga
   assert.equal(world.forwarded.length, 1);
 });
 
-test("what changes nothing when it is sent twice goes to the next leader, from wherever it was lost", async () => {
+test("a repeatable request with an unknown outcome goes to the next leader", async () => {
   for (const leading of [false, true]) {
     const world = new World();
     world.leader = THERE;
@@ -241,7 +241,7 @@ test("a leader that stops leading in the middle of a request hands it on if it s
 
 const HANDING_OVER = new VaultError("standby", "not executed: this node is no longer the leader");
 
-test("a leader that hands over takes in no writes, though it leads: they wait for the next one", async () => {
+test("during a transfer of leadership, writes wait for the next leader", async () => {
   const world = new World();
   world.leading = true;
   world.serve = () => {
@@ -283,7 +283,7 @@ test("a write that a leader may have executed before it handed over is not sent 
   assert.deepEqual([world.served.length, world.forwarded], [1, []]);
 });
 
-test("a leader that is too busy says so: nobody else could do better", () => {
+test("an overloaded leader's rejection is final", () => {
   const world = new World();
   world.leading = true;
   world.serve = () => {
@@ -292,7 +292,7 @@ test("a leader that is too busy says so: nobody else could do better", () => {
   assert.throws(() => world.handle(), /queues are full/);
 });
 
-test("refusals by the leader's own rules are final", () => {
+test("a denial is final, even if the leader has just stepped down", () => {
   const world = new World();
   world.leading = true;
   world.serve = () => {
