@@ -7,12 +7,11 @@ import { DATA_DIRECTORY, LOG_DIRECTORY } from "./platform/file-system.ts";
 import type { Machine } from "./platform/machine.ts";
 import { Process } from "./platform/process.ts";
 import type { Program } from "./platform/program.ts";
-import { runServer } from "./platform/runtime.ts";
+import { CONFIG_FILE, runServer } from "./platform/runtime.ts";
 import type { Thread } from "./platform/thread.ts";
 
 export const API_PORT = 8200;
 export const AUDIT_FILE = `${LOG_DIRECTORY}/audit.log`;
-const CONFIG_FILE = "/etc/coffer.hcl";
 
 export const CRASH_KINDS = ["throw", "out-of-memory", "kill", "hang"] as const;
 export type CrashKind = (typeof CRASH_KINDS)[number];
@@ -74,7 +73,7 @@ export class Node {
       onOutput(text);
     };
     this.#process.onExit = (code) => this.#exited(code);
-    runServer(this.#process, program, [`-config=${CONFIG_FILE}`]);
+    runServer(this.#process, program);
   }
 
   kill(): void {

@@ -1,37 +1,34 @@
 // Message channels between simulated threads.
 import { EventEmitter } from "node:events";
-import type { Thread } from "./thread.ts";
-import type { World } from "./world.ts";
+import { Thread } from "./thread.ts";
 
 const DELIVERY_MS = 0.05;
 
 export class Port extends EventEmitter {
-  readonly #world: World;
   readonly #queue: unknown[] = [];
   #other: Port = this;
   /** The thread that listens. Until one does, messages wait. */
   #owner: Thread | undefined;
   #isClosed = false;
 
-  private constructor(world: World) {
+  private constructor() {
     super();
-    this.#world = world;
     this.on("newListener", (event) => {
       if (event !== "message" || this.#owner) return;
-      this.#owner = world.current;
+      this.#owner = Thread.current;
       for (const _ of this.#queue) this.#deliverNext();
     });
   }
 
-  static pair(world: World): { port1: Port; port2: Port } {
-    const [port1, port2] = [new Port(world), new Port(world)];
+  static pair(): { port1: Port; port2: Port } {
+    const [port1, port2] = [new Port(), new Port()];
     port1.#other = port2;
     port2.#other = port1;
     return { port1, port2 };
   }
 
   postMessage(message: unknown, transfer: readonly unknown[] = []): void {
-    if (this.#isClosed || !this.#world.current?.isAlive) return;
+    if (this.#isClosed || !Thread.current?.isAlive) return;
     this.#other.#queue.push(cloned(message));
     // Code that uses a buffer after it has given it away must fail here too.
     for (const buffer of transfer) if (buffer instanceof ArrayBuffer) buffer.transfer(0);

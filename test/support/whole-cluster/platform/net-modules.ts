@@ -6,7 +6,7 @@ import http from "node:http";
 import { BlockList, isIP, isIPv4, isIPv6, SocketAddress } from "node:net";
 import type { Listener } from "./network.ts";
 import { Socket } from "./socket.ts";
-import type { Thread } from "./thread.ts";
+import { Thread } from "./thread.ts";
 
 interface Place {
   readonly host?: string;
@@ -70,7 +70,7 @@ function netModuleOf(thread: Thread) {
     ...{ BlockList, SocketAddress, isIP, isIPv4, isIPv6 },
     Socket: class extends Socket {
       constructor() {
-        super(thread);
+        super(Thread.running);
       }
     },
     Server: { prototype: { close } },

@@ -1,20 +1,20 @@
-// Compiles the server, from its command and the entry points of its threads, into one function. Each
-// simulated thread calls it with its own built-in modules and globals, and so gets its own module state.
+// Compiles the server, from its command and the entry points of its threads, into one script. All simulated
+// threads share its functions and classes, because V8 could not optimize a copy for each.
 import { readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join, relative } from "node:path";
 import { Script } from "node:vm";
-import { build, type Plugin } from "esbuild";
+import { build, type Plugin, transform } from "esbuild";
 import type { Patch } from "#test/mutants/planted-bug.ts";
+import { GLOBALS, THREADS_DIRECTORY } from "./runtime.ts";
 import { TRAP_PATCHES } from "./traps.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const FILE_NAME = "simulated-server.js";
-/** Where a simulated machine has the server's files. */
-export const THREADS_DIRECTORY = "/opt/coffer/src/apps/server/threads";
 /** Those that the simulated users mount. The server loads engines by computed names. */
 const ENGINES = [
   "auth/approle/approle-engine",
+  "auth/kubernetes/kubernetes-engine",
   "engines/cubbyhole/cubbyhole-engine",
   "engines/database/database-engine",
   "engines/kv/kv-engine",
@@ -22,18 +22,20 @@ const ENGINES = [
   "engines/transit/transit-engine",
 ];
 
-export const GLOBALS = [
-  ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
-  ...["Date", "performance", "process", "fetch", "require", "simulated"],
-] as const;
-
 const ENTRY = `
   simulated.engines = { ${ENGINES.map((file) => `"${file}": () => require("./src/${file}.ts")`).join(", ")} };
-  if (simulated.entry === "request-thread") await import("#apps/server/threads/request-thread.ts");
-  else if (simulated.entry === "consensus-thread") await import("#apps/server/threads/consensus-thread.ts");
-  else if (simulated.entry === "log-thread") await import("#apps/server/threads/log-thread.ts");
-  else if (simulated.entry !== "main") throw new Error(simulated.entry + " is not simulated");
-  else process.exit(await (await import("#apps/server/server-command.ts")).run(process.argv.slice(2)));`;
+  simulated.entries = {
+    "request-thread": async () => (await import("#apps/server/threads/request-thread.ts")).run(),
+    "consensus-thread": async () => (await import("#apps/server/threads/consensus-thread.ts")).run(),
+    "log-thread": async () => (await import("#apps/server/threads/log-thread.ts")).run(),
+    main: async () => process.exit(await (await import("#apps/server/server-command.ts")).run(process.argv.slice(2))),
+  };`;
+
+const THREAD_ENTRY = /\/threads\/(request|consensus|log)-thread\.ts$/;
+const IMPORTS = /^[^]*from "[^"]+";\n/;
+/** A module's private variable, or its private object, unless sharing that among threads cannot matter. */
+const MODULE_STATE =
+  /^let (\w+)(?::.*?)?(?: = (.*))?;$|^const ([a-z]\w*)(?::.*?)? = (new (?!Text|Weak|AsyncLocal)(?!.*\)\.).*);$/gm;
 
 /** Modules that would change the simulator's own process. */
 const REPLACED: Readonly<Record<string, string>> = {
@@ -43,12 +45,13 @@ const REPLACED: Readonly<Record<string, string>> = {
 };
 
 export class Program {
-  readonly run: (globals: Readonly<Record<string, unknown>>) => Promise<void>;
+  /** What each kind of thread runs. */
+  readonly entries: Readonly<Record<string, () => Promise<void>>>;
   readonly #code: string;
 
   private constructor(code: string) {
-    this.#code = `"use strict"; (async ({ ${GLOBALS.join(", ")} }) => { ${code}\n})`;
-    this.run = new Script(this.#code, { filename: FILE_NAME }).runInThisContext();
+    this.#code = `"use strict"; (({ ${Object.keys(GLOBALS)} }) => { ${code}\nreturn simulated.entries })`;
+    this.entries = new Script(this.#code, { filename: FILE_NAME }).runInThisContext()(GLOBALS);
   }
 
   /** @throws Error if a patch does not fit exactly one place */
@@ -62,6 +65,7 @@ export class Program {
       define: {
         "import.meta.url": JSON.stringify(`file://${THREADS_DIRECTORY}/server.ts`),
         "import.meta": "simulated.meta",
+        "Date.now": "simulated.now",
         "Math.random": "simulated.random",
         "Atomics.wait": "simulated.wait",
         "Atomics.waitAsync": "simulated.waitAsync",
@@ -115,21 +119,34 @@ function simulatedImports(): Plugin {
 
 /** Removes each patch from the set when it is applied. */
 function patchedSources(patches: Set<Patch>): Plugin {
-  const files = [...Object.keys(REPLACED), ...patches.values().map(({ file }) => file)];
   return {
     name: "patched sources",
     setup({ onLoad }) {
-      onLoad({ filter: new RegExp(`/(${files.join("|")})$`), namespace: "file" }, ({ path }) => {
+      onLoad({ filter: /\/src\/.*\.ts$/, namespace: "file" }, async ({ path }) => {
         const file = relative(ROOT, path);
-        let contents = REPLACED[file] ?? readFileSync(path, "utf8");
+        let source = REPLACED[file] ?? readFileSync(path, "utf8");
         for (const patch of patches.values().filter((one) => one.file === file)) {
-          const parts = contents.split(patch.find);
+          const parts = source.split(patch.find);
           if (parts.length !== 2) throw new Error(`${file}: ${parts.length - 1} places read ${patch.find}`);
-          contents = parts.join(patch.replace);
+          source = parts.join(patch.replace);
           patches.delete(patch);
         }
+        const contents = THREAD_ENTRY.test(file)
+          ? `${source.replace(IMPORTS, "$&export async function run() {")}}`
+          : await withStatePerThread(source);
         return { contents, loader: "ts" };
       });
     },
   };
+}
+
+/** Gives each simulated thread its own value of the module's state, as a real thread has. */
+async function withStatePerThread(source: string): Promise<string> {
+  const define: Record<string, string> = {};
+  const declared = source.replace(MODULE_STATE, (_, variable, first, constant, object) => {
+    const name = variable ?? constant;
+    define[name] = `${name}OfThread.value`;
+    return `const ${name}OfThread = simulated.perThread(() => (${first ?? object}));`;
+  });
+  return declared === source ? source : (await transform(declared, { loader: "ts", define })).code;
 }

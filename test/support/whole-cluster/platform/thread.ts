@@ -8,6 +8,14 @@ import type { World } from "./world.ts";
 export class ThreadEnded extends Error {}
 
 export class Thread {
+  /** The thread whose code is running; `undefined`: the simulator's own. */
+  static current: Thread | undefined;
+
+  static get running(): Thread {
+    if (Thread.current === undefined) throw new Error("the server's code runs outside a simulated thread");
+    return Thread.current;
+  }
+
   readonly name: string;
   readonly process: Process;
   readonly world: World;
@@ -15,6 +23,8 @@ export class Thread {
   readonly events = new EventEmitter();
   /** Closed by the operating system when the thread ends. */
   readonly resources = new Set<{ release(): void }>();
+  /** Its values of the state that modules keep. */
+  readonly locals = new Map<object, unknown>();
   isAlive = true;
   /** Its `workerData`. */
   data: unknown;
@@ -74,7 +84,7 @@ export class Thread {
   }
 
   #run(run: () => void): void {
-    this.world.current = this;
+    Thread.current = this;
     try {
       run();
     } catch (error) {

@@ -1,20 +1,19 @@
-// The timers and clocks of one simulated thread.
+// The timers and clocks of the simulated thread that is running.
 import type { ScheduledEvent } from "#test/simulation/world/virtual-time.ts";
-import type { Thread } from "./thread.ts";
+import { Thread } from "./thread.ts";
 
 /** A turn of the event loop. Time must pass, or a loop of immediates would stop the world. */
 const TURN_MS = 0.02;
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
 class Timer {
-  readonly #thread: Thread;
+  readonly #thread = Thread.running;
   readonly #run: () => void;
   readonly #ms: number;
   readonly #repeats: boolean;
   #event: ScheduledEvent | undefined;
 
-  constructor(thread: Thread, run: () => void, ms: number, repeats = false) {
-    this.#thread = thread;
+  constructor(run: () => void, ms: number, repeats = false) {
     this.#run = run;
     this.#ms = ms;
     this.#repeats = repeats;
@@ -55,20 +54,18 @@ function delayOf(ms: number): number {
   return ms >= 1 && ms <= MAX_DELAY_MS ? Math.trunc(ms) : 1;
 }
 
-export function timersOf(thread: Thread) {
-  const clear = (timer: Timer | undefined): void => timer?.close();
-  return {
+const clear = (timer: Timer | undefined): void => timer?.close();
+
+export const TIMERS = {
     setTimeout: (run: Callback, ms = 1, ...args: unknown[]) =>
-      new Timer(thread, () => run(...args), delayOf(ms)),
-    setInterval: (run: Callback, ms = 1) => new Timer(thread, run, delayOf(ms), true),
-    setImmediate: (run: Callback, ...args: unknown[]) => new Timer(thread, () => run(...args), TURN_MS),
+      new Timer(() => run(...args), delayOf(ms)),
+    setInterval: (run: Callback, ms = 1) => new Timer(run, delayOf(ms), true),
+    setImmediate: (run: Callback, ...args: unknown[]) => new Timer(() => run(...args), TURN_MS),
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,
-  };
-}
+};
 
-export function promiseTimersOf(thread: Thread) {
   const wait = (ms: number, value: unknown, { signal }: Abortable = {}): Promise<unknown> =>
     new Promise((resolve, reject) => {
       const abort = (): void => {
@@ -80,29 +77,28 @@ export function promiseTimersOf(thread: Thread) {
         signal?.removeEventListener("abort", abort);
         resolve(value);
       };
-      const timer = new Timer(thread, done, ms);
+      const timer = new Timer(done, ms);
       if (signal?.aborted) abort();
       else signal?.addEventListener("abort", abort, { once: true });
     });
-  return {
+
+export const PROMISE_TIMERS = {
     setTimeout: (ms = 1, value?: unknown, options?: Abortable) => wait(delayOf(ms), value, options),
     setImmediate: (value?: unknown, options?: Abortable) => wait(TURN_MS, value, options),
-  };
-}
+};
 
-export function clocksOf({ world, process: { machine, startedAtMs } }: Thread) {
-  const now = (): number => machine.wallMs;
-  return {
-    Date: new Proxy(Date, {
-      construct: (_, args) => Reflect.construct(Date, args.length === 0 ? [now()] : args),
-      get: (_, name) => (name === "now" ? now : Reflect.get(Date, name)),
-    }),
-    performance: {
-      now: () => world.nowMs - startedAtMs,
-      timeOrigin: now(),
-      eventLoopUtilization: () => ({ idle: 1, active: 0, utilization: 0 }),
+const now = (): number => Thread.running.process.machine.wallMs;
+
+export const CLOCKS = {
+  now,
+  Date: new Proxy(Date, { construct: (_, args) => Reflect.construct(Date, args.length === 0 ? [now()] : args) }),
+  performance: {
+    now: () => Thread.running.world.nowMs - Thread.running.process.startedAtMs,
+    get timeOrigin() {
+      return now() - this.now();
     },
-    /** The machine has been up for a day. */
-    hrtime: { bigint: () => BigInt(Math.round((86_400_000 + world.nowMs) * 1e6)) },
-  };
-}
+    eventLoopUtilization: () => ({ idle: 1, active: 0, utilization: 0 }),
+  },
+  /** The machine has been up for a day. */
+  hrtime: { bigint: () => BigInt(Math.round((86_400_000 + Thread.running.world.nowMs) * 1e6)) },
+};

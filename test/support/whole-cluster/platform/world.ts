@@ -4,7 +4,7 @@ import { crc32 } from "node:zlib";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { Trace } from "#test/simulation/world/trace.ts";
 import { VirtualTime } from "#test/simulation/world/virtual-time.ts";
-import type { Thread } from "./thread.ts";
+import { Thread } from "./thread.ts";
 
 /** Node runs ticks and microtasks between two immediates, so a batch needs only one turn of its loop. */
 const BATCH = 512;
@@ -13,8 +13,6 @@ export class World {
   readonly seed: number;
   readonly time = new VirtualTime();
   readonly trace: Trace;
-  /** The thread whose code is running; `undefined`: the simulator's own. */
-  current: Thread | undefined;
   events = 0;
   #failure: { readonly error: unknown } | undefined;
 
@@ -49,10 +47,10 @@ export class World {
   /** Runs events until `story` has ended. It may wait only for events of this world. @throws its failure */
   async run(story: () => Promise<void>): Promise<void> {
     let isOver = false;
-    const uncaught = (error: unknown): void => (this.current ? this.current.fail(error) : this.fail(error));
+    const uncaught = (error: unknown): void => (Thread.current ? Thread.current.fail(error) : this.fail(error));
     const step = (): void => {
       if (isOver || this.#failure) return;
-      this.current = undefined;
+      Thread.current = undefined;
       const event = this.time.next(Number.MAX_SAFE_INTEGER);
       if (event === undefined) {
         this.fail(new Error("the story waits for something that cannot happen"));
