@@ -1,13 +1,14 @@
-// `npm run sim -- cluster [--seeds 100] [--from 1] [--minutes M] [SEED...]`: runs three whole servers under faults, in virtual time.
+// `npm run sim -- cluster [--seeds 100 | --minutes M] [--from 1] [--until-violation] [SEED...]`: runs three whole servers under
+// faults, in virtual time. It exits with 1 after a violation, and with 2 if only the simulator has failed.
 // `--seed S` replays one seed and shrinks its failure; with `--only 3,17` it runs just those stories, and with `--trace` it
 // prints all that happened. `--twice` checks that each seed replays exactly. `--bug PART,PART` plants the matching known bugs
-// (`--bug all`: every one), one at a time, and fails unless the seeds find each. `--accounts` runs the stories about the
-// lifetimes of tokens, database accounts and passwords instead, and has its own bugs.
+// (`--bug all`: every one), one at a time, and fails unless the seeds find each. Every fourth seed runs the stories about
+// database accounts and passwords; with `--accounts`, all do.
 import { readOptions } from "#test/command/read-options.ts";
 import { onlyActions, shrinkPlan } from "#test/simulation/run/shrink-plan.ts";
 import { drawAccountPlan } from "#test/whole-cluster/accounts/plan.ts";
 import { ACCOUNT_BUGS } from "#test/whole-cluster/accounts/planted-bugs.ts";
-import { drawPlan as drawClusterPlan } from "#test/whole-cluster/plan.ts";
+import { drawPlan as drawClusterPlan, type Plan } from "#test/whole-cluster/plan.ts";
 import { CLUSTER_BUGS } from "#test/whole-cluster/planted-bugs.ts";
 import { Program } from "#test/whole-cluster/platform/program.ts";
 import { type Result, SIMULATOR_FAULT, STORIES_BEGIN, simulate } from "#test/whole-cluster/simulate.ts";
@@ -15,38 +16,46 @@ import { type Result, SIMULATOR_FAULT, STORIES_BEGIN, simulate } from "#test/who
 const listed: string[] = [];
 const options = readOptions(
   {
-    seeds: 100,
+    seeds: undefined,
     from: 1,
     minutes: undefined,
     seed: undefined,
     only: "",
     trace: false,
     twice: false,
+    "until-violation": false,
     accounts: false,
     bug: "",
   },
   listed,
 );
-const [drawPlan, known] = options.accounts
-  ? [drawAccountPlan, ACCOUNT_BUGS]
-  : [drawClusterPlan, CLUSTER_BUGS];
+const known = [...CLUSTER_BUGS, ...ACCOUNT_BUGS];
 const command = `npm run sim -- cluster${options.accounts ? " --accounts" : ""}`;
 const parts = options.bug.split(",").filter(Boolean);
 const bugs = known.filter(({ name }) => parts.some((part) => part === "all" || name.includes(part)));
 if (options.bug !== "" && bugs.length === 0)
   throw new Error(`no planted bug has "${options.bug}" in its name`);
-const passed = await (options.seed !== undefined
-  ? replay(options.seed)
-  : bugs.length > 0
-    ? hunt()
-    : campaign());
-process.exitCode = passed ? 0 : 1;
+try {
+  const passed = await (options.seed !== undefined
+    ? replay(options.seed)
+    : bugs.length > 0
+      ? hunt()
+      : campaign());
+  process.exitCode = passed ? 0 : 1;
+} catch (error) {
+  console.error(error);
+  process.exitCode = 2;
+}
+
+function drawPlan(seed: number, isOfAccounts = options.accounts || seed % 4 === 0): Plan {
+  return isOfAccounts ? drawAccountPlan(seed) : drawClusterPlan(seed, seed - Math.floor(seed / 4));
+}
 
 function* seeds(): Generator<number> {
   if (listed.length > 0) return yield* listed.map(Number);
   const untilMs = (options.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
-  for (let count = 0; count < options.seeds && performance.now() < untilMs; count++)
-    yield options.from + count;
+  const limit = options.seeds ?? (options.minutes === undefined ? 100 : Number.POSITIVE_INFINITY);
+  for (let count = 0; count < limit && performance.now() < untilMs; count++) yield options.from + count;
 }
 
 async function campaign(): Promise<boolean> {
@@ -61,6 +70,7 @@ async function campaign(): Promise<boolean> {
     if (problem === undefined) continue;
     failures++;
     console.log(`✗ seed ${seed}: ${program.withSources(problem)}\n  ${command} --seed ${seed}`);
+    if (options["until-violation"] && result.violation?.invariant !== SIMULATOR_FAULT) break;
   }
   const total = (of: (result: Omit<Result, "lines">) => number) =>
     Math.round(results.reduce((sum, one) => sum + of(one), 0));
@@ -72,6 +82,8 @@ async function campaign(): Promise<boolean> {
   console.log(
     `${total(({ events }) => events)} events and ${total(({ virtualMs }) => virtualMs / 1000)} virtual seconds in ${Math.round((user + system) / 1e6)} s of CPU time`,
   );
+  const broken = results.filter(({ violation }) => violation?.invariant === SIMULATOR_FAULT).length;
+  if (failures > 0 && broken === failures) throw new Error("the simulator has failed");
   return failures === 0;
 }
 
@@ -103,12 +115,15 @@ async function replay(seed: number): Promise<boolean> {
 async function hunt(): Promise<boolean> {
   const unchanged = await Program.build();
   let found = 0;
-  for (const { name, patches, needs = [] } of bugs) {
+  for (const bug of bugs) {
+    const { name, patches, needs = [] } = bug;
     const program = await Program.build(patches);
     let verdict = `✗ ${name}: not tried`;
     for (const seed of seeds()) {
       verdict = `✗ ${name}: NOT FOUND up to seed ${seed}`;
-      const whole = drawPlan(seed);
+      const isOfAccounts = ACCOUNT_BUGS.includes(bug);
+      if (!isOfAccounts && seed % 4 === 0) continue;
+      const whole = drawPlan(seed, isOfAccounts);
       const actions = whole.actions.filter((action) => needs.length === 0 || needs.includes(action.name));
       if (!needs.every((story) => actions.some((action) => action.name === story))) continue;
       const plan = { ...whole, actions };

@@ -1,4 +1,4 @@
-// A sample of `npm run sim -- cluster`. It has its own process, whose uncaught errors belong to simulated threads.
+// A sample of `npm run sim -- cluster`.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -17,14 +17,11 @@ async function simulate(...args: string[]): Promise<void> {
   assert.equal(status, 0, output);
 }
 
+// The first four seeds have each story once, Shamir and transit seals, shared storage, and a database.
 test("three whole servers keep their promises under faults", () =>
-  simulate("--from", String(firstSeed()), "--seeds", String(seedCount(5))));
+  simulate("--from", String(firstSeed()), "--seeds", String(seedCount(4))));
 
-// Seeds 12 and 13 are short, and both restore a snapshot and block revocations.
-test("credentials end and rotate on time under pauses, restores and faults", () =>
-  simulate("--accounts", "--from", String(firstSeed() + 11), "--seeds", String(seedCount(2))));
-
-test("a seed replays exactly", () => simulate("--from", "7", "--seeds", "1", "--twice"));
+test("a seed replays exactly", () => simulate("--from", "6", "--seeds", "1", "--twice"));
 
 test("the models notice a standby that reads without asking the leader", () =>
   simulate("--bug", "standby reads unconfirmed", "--seeds", "10"));

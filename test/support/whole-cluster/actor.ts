@@ -1,9 +1,8 @@
 // The client of one story, with its own random source.
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { Violation } from "#test/simulation/world/violation.ts";
-import type { Cluster, Recheck } from "./cluster.ts";
+import type { Cluster } from "./cluster.ts";
 import type { Call, Exchange } from "./exchange.ts";
-import type { Timeline } from "./models/timeline.ts";
 import type { Node } from "./node.ts";
 
 /** Something that users or operators do, or that happens to the cluster. */
@@ -67,13 +66,6 @@ export class Actor {
     return this.must({ method: "PUT", path, body });
   }
 
-  /** Repeats a request that changes a setting, and records each attempt. */
-  change<T>(timeline: Timeline<T>, value: T, call: Call): Promise<Exchange> {
-    return this.untilAnswered(() =>
-      timeline.change(value, this.cluster.clients.next(), () => this.send(call)),
-    );
-  }
-
   /** Polls. @throws Violation if `isDone` stays false */
   async until(invariant: string, what: string, isDone: () => Promise<boolean>): Promise<void> {
     const untilMs = this.cluster.world.nowMs + PATIENCE_MS;
@@ -88,17 +80,12 @@ export class Actor {
     return Promise.all(this.cluster.nodes.map(work));
   }
 
-  recheck(run: Recheck): void {
-    this.cluster.rechecks.push({ addedAt: this.cluster.clients.next(), run });
-  }
-
   /** Does nothing while other work of that kind is in progress. */
   async alone(kind: string, work: () => Promise<void>): Promise<void> {
     const { inProgress } = this.cluster;
     if (inProgress.has(kind)) return;
     inProgress.add(kind);
-    await work();
-    inProgress.delete(kind);
+    await work().finally(() => inProgress.delete(kind));
   }
 }
 

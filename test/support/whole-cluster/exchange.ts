@@ -1,7 +1,11 @@
 // One request and its response, as the client saw them.
+import type { IncomingHttpHeaders } from "node:http";
+import { Violation } from "#test/simulation/world/violation.ts";
+
+export const CLIENT_ADDRESS = "10.0.1.1";
 
 export interface Call {
-  readonly method: "GET" | "PUT" | "DELETE";
+  readonly method: "GET" | "PUT" | "PATCH" | "DELETE";
   /** Below /v1/. */
   readonly path: string;
   readonly token?: string;
@@ -9,6 +13,10 @@ export interface Call {
   readonly headers?: Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
 }
+
+export const get = (path: string): Call => ({ method: "GET", path });
+export const put = (path: string, body: object = {}): Call => ({ method: "PUT", path, body });
+export const remove = (path: string): Call => ({ method: "DELETE", path });
 
 /** `begunAt` and `endedAt` are positions in the order of all request starts and ends. */
 export interface Interval {
@@ -26,6 +34,7 @@ export interface Exchange extends Interval {
   readonly outcome: Outcome;
   /** 0 without a response. */
   readonly status: number;
+  readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
   /** `undefined` unless the body is JSON. */
   readonly json: unknown;
@@ -44,9 +53,10 @@ export function field({ json }: Pick<Exchange, "json">, path: string): unknown {
   return path.split(".").reduce((value, name) => Object(value)[name], json);
 }
 
-/** @throws Error if the response lacks it */
+/** @throws Violation if the response lacks it */
 export function text(exchange: Exchange, path: string): string {
   const value = field(exchange, path);
-  if (typeof value !== "string") throw new Error(`no ${path} in ${exchange.summary}`);
+  if (typeof value !== "string")
+    throw new Violation("valid requests succeed", `no ${path} in ${exchange.summary}`);
   return value;
 }

@@ -1,26 +1,39 @@
 // What must hold once all faults have ended.
 import { Violation } from "#test/simulation/world/violation.ts";
 import { type Actor, succeeded } from "./actor.ts";
-import type { Snapshot } from "./cluster.ts";
-import { type Call, field, type Interval } from "./exchange.ts";
+import type { Keys } from "./cluster.ts";
+import { type Call, type Exchange, field, get, type Interval, put, remove, text } from "./exchange.ts";
 import { checkHealth } from "./health-checks.ts";
 import { bringUp, enterKeys, SERVES, untilAllVote } from "./operator.ts";
-import { LEASED_SECRET } from "./stories/credentials.ts";
+import { checkRegisters } from "./stories/data.ts";
+import { FAULTS } from "./stories/faults.ts";
+import { enterShares, LEADER_CHANGES, moveLeadershipTo, pauseWork, stepDown } from "./stories/operations.ts";
+import { READ } from "./stories/steps.ts";
+
+const FINISHES = "background work finishes";
 
 /** @throws Violation */
 export async function checkHealedCluster(actor: Actor): Promise<void> {
-  const { cluster } = actor;
+  const { cluster, random } = actor;
   await untilAllServe(actor);
-  await checkExpiredLeases(actor);
+  await checkBackgroundWork(actor);
+  const token = text(await actor.put("auth/token/create", { policies: ["user"] }), "auth.client_token");
+  if ((await actor.send({ ...put("sys/seal"), token }, cluster.leader(random))).outcome === "succeeded")
+    throw new Violation("forbidden requests fail", "any token seals the leader");
+  await checkResumption(actor);
   await checkKeys(actor);
-  await actor.onAllNodes(async (node) => {
-    for (const { run } of cluster.rechecks) await run(node);
-    await actor.must({ method: "GET", path: "sys/conditions" }, node);
-  });
-  cluster.registers.check();
+  await checkData(actor);
+  await actor.onAllNodes((node) => actor.must(get("sys/conditions"), node));
   if (cluster.snapshot) await checkRestore(actor, cluster.snapshot);
-  await checkHealth(actor);
+  if (!cluster.backend && random.chance(0.4)) await checkHealth(actor);
   cluster.secrecy.check();
+}
+
+/** @param saved the snapshot that has been restored */
+async function checkData(actor: Actor, saved?: Exchange): Promise<void> {
+  for (const fact of actor.cluster.facts)
+    await actor.untilAnswered(() => fact.judge(() => actor.send(fact.call as Call), saved));
+  await checkRegisters(actor, saved);
 }
 
 /** A node that lags seals itself only when it reaches a restore, so it is unsealed in every round. */
@@ -47,54 +60,90 @@ async function untilAllServe(actor: Actor): Promise<void> {
   await untilAllVote(actor);
 }
 
-async function checkExpiredLeases(actor: Actor): Promise<void> {
-  const { world, expiring } = actor.cluster;
-  await world.sleep(Math.max(0, ...expiring.values().map((endMs) => endMs() - world.nowMs)));
-  await actor.until("expired leases are revoked", "expired tokens to be deleted", async () => {
-    const listed = await actor.must({ method: "GET", path: "auth/token/accessors?list=true" });
+async function checkBackgroundWork(actor: Actor): Promise<void> {
+  const { world, expiring, leftovers } = actor.cluster;
+  const probe = await actor.put("auth/token/create", { ttl: 1 });
+  expiring.set(text(probe, "auth.accessor"), undefined);
+  await world.sleep(
+    Math.max(1000, ...expiring.values().map((fact) => (fact?.latestEndMs ?? 0) - world.nowMs)),
+  );
+  await actor.until(FINISHES, "the deletion of expired and revoked tokens", async () => {
+    const listed = await actor.must(get("auth/token/accessors?list=true"));
     return !(field(listed, "data.keys") as string[]).some((accessor) => expiring.has(accessor));
   });
-  const list: Call = { method: "GET", path: `sys/leases/lookup/${LEASED_SECRET}?list=true` };
-  await actor.until(
-    "expired leases are revoked",
-    "the leases of secrets to be deleted",
-    async () => (await actor.send(list)).status === 404,
-  );
+  for (const [what, isGone] of leftovers) await actor.until(FINISHES, `the deletion of ${what}`, isGone);
+  leftovers.clear();
+}
+
+/** No later change of leader hides here that background work has not resumed. */
+async function checkResumption(actor: Actor): Promise<void> {
+  const leader = actor.cluster.leader(actor.random);
+  for (const interruption of [
+    () => stepDown(actor),
+    () => pauseWork(actor, 1000),
+    async () => {
+      if (actor.random.chance(0.5)) await stepDown(actor);
+      await moveLeadershipTo(actor, leader);
+      if (actor.random.chance(0.5)) return;
+      await LEADER_CHANGES.seal?.(actor);
+      await moveLeadershipTo(actor, leader);
+    },
+  ]) {
+    await actor.cluster.troubles.during(interruption);
+    await checkBackgroundWork(actor);
+  }
+}
+
+/** @returns whether the keys generate a root token */
+async function generatesRoot(actor: Actor, keys: Keys): Promise<boolean> {
+  const last = await actor.untilAnswered(async () => {
+    await actor.must(remove("sys/generate-root/attempt"));
+    const nonce = text(await actor.put("sys/generate-root/attempt"), "nonce");
+    return enterShares(keys, (key) => actor.send(put("sys/generate-root/update", { key, nonce })));
+  });
+  return field(last, "complete") === true;
 }
 
 /** Restarts the whole cluster, so that the checks after it see what is on the disks. */
 async function checkKeys(actor: Actor, state?: Interval): Promise<void> {
-  const { nodes, keySets, currentKeys, clients } = actor.cluster;
+  const { nodes, keySets, currentKeys, clients, settings } = actor.cluster;
   await untilCaughtUp(actor);
   for (const node of nodes) node.kill();
   for (const node of nodes) node.start();
   const now = clients.next();
   const possible = currentKeys.possibleDuring(state ?? { begunAt: now, endedAt: now });
   const replaced = [...keySets.keys()].filter((set) => !possible.includes(set));
-  const accepted = await actor.onAllNodes(async (node) => {
-    await actor.must({ method: "GET", path: "sys/seal-status" }, node);
-    await actor.pause(200);
-    for (const set of [...replaced, ...possible])
-      if (await enterKeys(actor, node, keySets[set] ?? [])) return set;
+  const firstAccepted = async (accepts: (keys: Keys) => Promise<boolean>): Promise<number> => {
+    for (const set of [...replaced, ...possible]) if (await accepts(keySets[set] ?? [])) return set;
     return -1;
+  };
+  const accepted = await actor.onAllNodes(async (node) => {
+    if (settings.seal !== "shamir") return bringUp(actor, node).then(() => []);
+    await actor.must(get("sys/seal-status"), node);
+    await actor.pause(200);
+    return [await firstAccepted((keys) => enterKeys(actor, node, keys))];
   });
-  if (accepted.some((set) => set !== accepted[0] || !possible.includes(set)))
+  await actor.must(READ);
+  const sets = [...accepted.flat(), await firstAccepted((keys) => generatesRoot(actor, keys))];
+  if (sets.some((set) => set !== sets[0] || !possible.includes(set)))
     throw new Violation(
-      "only the current keys unseal",
-      `of ${possible.join(" or ")}, the nodes accept ${accepted}`,
+      "only the current keys work",
+      `of ${possible.join(" or ")}, the nodes accept ${sets}`,
     );
 }
 
 /** After a restore, which a fault may interrupt, every node must answer as the cluster did during the save. */
-async function checkRestore(actor: Actor, { saved, fault }: Snapshot): Promise<void> {
-  const { cluster } = actor;
+async function checkRestore(actor: Actor, saved: Exchange): Promise<void> {
+  const { cluster, random } = actor;
+  const faults = Object.values(FAULTS);
+  const fault = () => actor.pause(0, 60).then(() => faults[random.below(2 * faults.length)]?.(actor));
   // An archive from before a rekey must be forced, and seals all nodes.
   const path = `sys/storage/raft/snapshot${cluster.keySets.length > 1 ? "-force" : ""}`;
   const restoring = actor.untilAnswered(async () => {
     await actor.onAllNodes((node) => bringUp(actor, node));
     return actor.send(
       { method: "PUT", path, body: saved.bytes, timeoutMs: 30_000 },
-      cluster.leader(actor.random),
+      random.chance(0.7) ? cluster.leader(random) : actor.anyNode(),
     );
   });
   const checking = restoring.then(succeeded).then(() =>
@@ -109,9 +158,10 @@ async function checkRestore(actor: Actor, { saved, fault }: Snapshot): Promise<v
   );
   await Promise.all([checking, fault()]);
   await untilAllServe(actor);
-  await actor.onAllNodes(async (node) => {
-    for (const { addedAt, run } of cluster.rechecks) if (addedAt < saved.begunAt) await run(node, saved);
-  });
-  cluster.registers.check();
-  if (cluster.keySets.length > 1) await checkKeys(actor, saved);
+  await checkData(actor, saved);
+  cluster.expiring.clear();
+  await checkBackgroundWork(actor);
+  if (cluster.keySets.length === 1 && random.chance(0.5)) return;
+  await checkKeys(actor, saved);
+  await checkRegisters(actor, saved);
 }

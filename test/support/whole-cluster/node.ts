@@ -19,8 +19,8 @@ export type CrashKind = (typeof CRASH_KINDS)[number];
 export interface NodeOptions {
   readonly machine: Machine;
   readonly program: Program;
-  readonly peers: readonly string[];
-  readonly requestThreads: number;
+  /** HCL of its seal, storage and threads. */
+  readonly configuration: (nodeId: string) => string;
   readonly onOutput: (text: string) => void;
 }
 
@@ -46,6 +46,10 @@ export class Node {
     return this.#replacements === 0 ? this.name : `${this.name}-${this.#replacements}`;
   }
 
+  get apiAddress(): string {
+    return `http://${this.machine.address}:${API_PORT}`;
+  }
+
   /** `undefined` while it is down. */
   get process(): Process | undefined {
     return this.#process?.isAlive ? this.#process : undefined;
@@ -55,6 +59,11 @@ export class Node {
   get leads(): boolean {
     const data = this.process?.threads.find(({ name }) => name === "consensus-thread")?.data;
     return data !== undefined && new NodeStatus((data as ConsensusThreadData).memory.status).isOpenLeader;
+  }
+
+  /** What its LevelDB stores. */
+  get records(): ReadonlyMap<string, Uint8Array> {
+    return this.machine.files.newestLevel?.records ?? new Map();
   }
 
   get hasCrashed(): boolean {
@@ -79,6 +88,13 @@ export class Node {
   kill(): void {
     this.machine.world.note(`${this.name} is killed`);
     this.process?.kill();
+  }
+
+  freeze(ms: number): Promise<void> {
+    const { world } = this.machine;
+    world.note(`${this.name} is frozen for ${ms} ms`);
+    for (const thread of this.process?.threads ?? []) thread.stall(ms);
+    return world.sleep(ms);
   }
 
   /** Call on the thread itself. */
@@ -130,20 +146,13 @@ export class Node {
   }
 
   #configuration(): string {
-    const { machine, peers, requestThreads } = this.#options;
-    const joins = peers.map((peer) => `retry_join { leader_api_addr = "http://${peer}:${API_PORT}" }`);
-    return `
-      api_addr = "http://${machine.address}:${API_PORT}"
+    const { machine, configuration } = this.#options;
+    return `${configuration(this.nodeId)}
+      api_addr = "${this.apiAddress}"
       cluster_addr = "https://${machine.address}:8201"
-      request_threads = ${requestThreads}
       listener "tcp" {
         address = "${machine.address}:${API_PORT}"
         tls_disable = true
-      }
-      storage "raft" {
-        path = "${DATA_DIRECTORY}"
-        node_id = "${this.nodeId}"
-        ${joins.join("\n")}
       }
       audit "file" "file" {
         options { file_path = "${AUDIT_FILE}" }

@@ -1,26 +1,45 @@
 // Draws all that happens from a seed before anything runs, so that parts of the plan can be left out.
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { PlannedAction } from "#test/simulation/plan/action.ts";
-import type { Actor, Story } from "./actor.ts";
+import { Actor, type Story } from "./actor.ts";
 import { checkHealedCluster } from "./final-checks.ts";
-import { ACCESS_STORIES } from "./stories/access.ts";
 import { CRASHES } from "./stories/crashes.ts";
 import { DATA_STORIES, prepareData } from "./stories/data.ts";
-import { FAULTS } from "./stories/faults.ts";
-import { OPERATIONS } from "./stories/operations.ts";
+import { BACKEND_FAULTS, FAULTS, PEER_FAULTS, rollBackBackend } from "./stories/faults.ts";
+import { LOGIN_STORIES } from "./stories/logins.ts";
+import { LEADER_CHANGES, OPERATIONS, ROUTINES, saveSnapshot } from "./stories/operations.ts";
+import { UnknownOutcome, use } from "./stories/steps.ts";
+import { TOKEN_STORIES } from "./stories/tokens.ts";
 
-const TROUBLES: Readonly<Record<string, Story>> = { ...OPERATIONS, ...FAULTS, ...CRASHES };
-const WORK: Readonly<Record<string, Story>> = { ...ACCESS_STORIES, ...DATA_STORIES };
+const TROUBLES: Readonly<Record<string, Story>> = {
+  ...{ ...LEADER_CHANGES, ...OPERATIONS, ...FAULTS, ...CRASHES },
+  ...{ ...PEER_FAULTS, ...BACKEND_FAULTS, "backend-rollback": rollBackBackend },
+};
+const WORK: Readonly<Record<string, Story>> = {
+  ...TOKEN_STORIES,
+  ...LOGIN_STORIES,
+  ...DATA_STORIES,
+  ...ROUTINES,
+};
 
 async function play(name: string, actor: Actor): Promise<void> {
   const trouble = TROUBLES[name];
-  await (trouble ? actor.cluster.troubles.during(() => trouble(actor)) : WORK[name]?.(actor));
+  try {
+    await (trouble
+      ? actor.cluster.troubles.during(() => trouble(actor))
+      : (WORK[name] ?? saveSnapshot)(actor));
+  } catch (error) {
+    if (!(error instanceof UnknownOutcome)) throw error;
+    actor.note("ends after an unknown outcome");
+  }
 }
 
 export interface Settings {
   readonly latencyMs: number;
   readonly diskMs: number;
   readonly requestThreads: number;
+  readonly seal: "shamir" | "transit" | "static";
+  readonly storage: "raft" | "shared";
 }
 
 /** The stories of a run, and the steps before and after them. */
@@ -38,47 +57,95 @@ export interface Plan {
 }
 
 /** All stories begin within this time. */
-const SPAN_MS = 15_000;
+const SPAN_MS = 12_000;
+/** Consecutive seeds take turns, so that a short search meets each. */
+const DEPLOYMENTS = [
+  { seal: "transit", storage: "raft" },
+  { seal: "shamir", storage: "raft" },
+  { seal: "transit", storage: "raft" },
+  { seal: "shamir", storage: "shared" },
+  { seal: "shamir", storage: "raft" },
+  { seal: "static", storage: "raft" },
+  { seal: "transit", storage: "shared" },
+] as const;
+const RECHECKED = { newest: 8, others: 3 };
 
 async function prepare(operator: Actor): Promise<Script> {
   await prepareData(operator);
-  return { play, check: checkHealedCluster };
+  const { cluster } = operator;
+  const auditor = new Actor(cluster, "auditor", cluster.world.random("auditor"));
+  let isOver = false;
+  const recheckEachLeader = async (): Promise<void> => {
+    for (let last = cluster.leader(auditor.random); !isOver; await auditor.pause(20)) {
+      const leader = cluster.nodes.find((node) => node.leads && !last.leads) ?? last;
+      if (leader !== last) recheck(auditor);
+      last = leader;
+    }
+  };
+  auditor.begin(recheckEachLeader());
+  return {
+    play,
+    check(actor) {
+      isOver = true;
+      return checkHealedCluster(actor);
+    },
+  };
 }
 
-export function drawSettings(random: SeededRandom): Settings {
+/** A new leader is most likely to have missed the newest changes. */
+function recheck(actor: Actor): void {
+  const facts = [...actor.cluster.facts].filter(({ hasUsesLeft }) => !hasUsesLeft);
+  const others = facts.filter(() => actor.random.chance(RECHECKED.others / facts.length));
+  for (const fact of [...others, ...facts.slice(-RECHECKED.newest)]) actor.begin(use(actor, fact));
+}
+
+export function drawSettings(random: SeededRandom, turn: number): Settings {
   return {
     latencyMs: random.pick([0.2, 1, 5]),
     diskMs: random.pick([0.3, 2, 8]),
     requestThreads: random.pick([1, 1, 2]),
+    ...(DEPLOYMENTS[turn % DEPLOYMENTS.length] ?? DEPLOYMENTS[0]),
   };
 }
 
-export function drawPlan(seed: number): Plan {
-  const random = new SeededRandom(seed);
-  const settings = drawSettings(random);
-  // A run leans to a few kinds: all at once would hide what those do together.
-  const draw = (stories: object, count: number): string[] => {
-    const names = Object.keys(stories) as [string, ...string[]];
-    const favorites = [random.pick(names), random.pick(names), random.pick(names)] as const;
-    return Array.from({ length: count }, () => random.pick(random.chance(0.6) ? favorites : names));
-  };
+function drawTroubles(random: SeededRandom, { seal, storage }: Settings): { name: string; atMs: number }[] {
+  const draw = (stories: object, count: number): string[] =>
+    Array.from({ length: count }, () => random.pick(Object.keys(stories) as [string]));
+  const anyTime = (name: string) => ({ name, atMs: random.between(0, SPAN_MS) });
+  const spread = (names: string[]) =>
+    names.map((name, at) => ({ name, atMs: ((at + 1) * SPAN_MS) / names.length + random.below(1000) }));
   // The strictest bounds on a crash hold when nothing else goes wrong.
-  const hasOnlyBug = random.chance(0.15);
-  const troubles = [
-    ...(hasOnlyBug ? [] : [...draw(FAULTS, random.between(2, 8)), ...draw(OPERATIONS, random.between(1, 4))]),
-    ...draw(CRASHES, hasOnlyBug || random.chance(0.3) ? 1 : 0),
-  ].map((name) => ({ name, atMs: random.between(0, SPAN_MS) }));
-  // Much of the work begins just before some trouble, and so is in progress when that strikes.
-  const work = [...draw(ACCESS_STORIES, 14), ...draw(DATA_STORIES, 4), "kv", "kv", "kv"].map((name) => {
-    const nearMs =
-      (troubles[random.below(troubles.length)]?.atMs ?? 0) - random.below(random.pick([30, 2000]));
-    return { name, atMs: random.chance(0.6) ? Math.max(0, nearMs) : random.between(0, SPAN_MS) };
-  });
+  if (random.chance(0.1)) return draw(CRASHES, 1).map(anyTime);
+  if (storage === "shared" && random.chance(0.4)) {
+    const faults = [...draw(BACKEND_FAULTS, 1), ...Array(4).fill("backend-rollback")];
+    return [...spread(Array(3).fill("step-down")), ...faults.map(anyTime)];
+  }
+  const others = [
+    ...draw(FAULTS, random.pick([0, 1, 2, 4])),
+    ...Object.keys(OPERATIONS).filter(
+      (name) => random.chance(0.3) && (storage === "raft" || name !== "member-replacement"),
+    ),
+    ...draw(CRASHES, Number(random.chance(0.2))),
+    ...draw(PEER_FAULTS, seal === "transit" ? 2 : 0),
+    ...draw(BACKEND_FAULTS, storage === "shared" ? 2 : 0),
+  ];
+  return [...spread(draw(LEADER_CHANGES, storage === "shared" ? 3 : 5)), ...others.map(anyTime)];
+}
+
+/** @param turn counts the plans of this kind */
+export function drawPlan(seed: number, turn: number): Plan {
+  const random = new SeededRandom(seed);
+  const settings = drawSettings(random, turn);
+  const troubles = drawTroubles(random, settings);
+  // Each pair of turns has all stories, in changing company.
+  const deck = new SeededRandom(Math.ceil(turn / 2));
+  const names = [...Object.keys(WORK).filter(() => deck.below(2) === turn % 2), "kv", "single-use"];
+  const work = names.map((name) => ({ name, atMs: random.between(0, SPAN_MS - 2000) }));
   // Some tokens expire while the whole cluster is down.
   for (const { atMs } of troubles.filter(({ name }) => name === "outage"))
     for (const earlierMs of [100, 200])
       work.push({ name: "expiration", atMs: Math.max(0, atMs - earlierMs) });
-  if (random.chance(0.3)) work.push({ name: "snapshot", atMs: random.between(0, SPAN_MS) });
+  if (random.chance(0.5)) work.push({ name: "snapshot", atMs: random.between(2000, SPAN_MS) });
   const actions = [...troubles, ...work].map((action) => ({ ...action, seed: random.next() }));
   return { seed, prepare, settings, actions: actions.sort((a, b) => a.atMs - b.atMs) };
 }

@@ -9,6 +9,7 @@ import { foundCluster } from "./operator.ts";
 import type { Plan } from "./plan.ts";
 import type { Program } from "./platform/program.ts";
 import { World } from "./platform/world.ts";
+import { LEADER_CHANGES } from "./stories/operations.ts";
 
 export const SIMULATOR_FAULT = "the simulation itself";
 export const STORIES_BEGIN = "the stories begin";
@@ -36,6 +37,9 @@ export async function simulate(program: Program, plan: Plan): Promise<Result> {
     await foundCluster(operator);
     const { play, check } = await plan.prepare(operator);
     world.note(STORIES_BEGIN);
+    cluster.leaderChangesAtMs = plan.actions
+      .filter(({ name }) => name in LEADER_CHANGES)
+      .map(({ atMs }) => world.nowMs + atMs);
     const stories = plan.actions.map(async ({ name, atMs, seed }) => {
       await world.sleep(atMs);
       await play(name, new Actor(cluster, `${name}-${seed.toString(36).slice(-4)}`, new SeededRandom(seed)));

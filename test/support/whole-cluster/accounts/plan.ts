@@ -41,7 +41,7 @@ async function prepare(operator: Actor): Promise<Script> {
 
 export function drawAccountPlan(seed: number): Plan {
   const random = new SeededRandom(seed);
-  const settings = drawSettings(random);
+  const settings = { ...drawSettings(random, seed), storage: "raft" as const };
   const some = (names: readonly Name[], chance: number) => names.filter(() => random.chance(chance));
   const times = (count: number, name: Name) => Array.from({ length: count }, () => name);
   const faults = Object.keys(NODE_FAULTS) as [string, ...string[]];

@@ -3,7 +3,7 @@ import type { Actor, Story } from "../actor.ts";
 import type { Node } from "../node.ts";
 import { withNodeDown } from "../operator.ts";
 import { FAULTS } from "../stories/faults.ts";
-import { OPERATIONS } from "../stories/operations.ts";
+import { LEADER_CHANGES } from "../stories/operations.ts";
 import type { Fate, Interceptor } from "./account-server.ts";
 import { BACKOFF_MS, DOUBT_MS } from "./obstacles.ts";
 import type { AccountStory, Scene } from "./scene.ts";
@@ -106,7 +106,7 @@ const SHARED_FAULTS = [
 ];
 
 export const NODE_FAULTS: Readonly<Record<string, AccountStory>> = Object.fromEntries(
-  Object.entries<Story>({ ...FAULTS, ...OPERATIONS })
+  Object.entries<Story>({ ...FAULTS, ...LEADER_CHANGES })
     .filter(([name]) => SHARED_FAULTS.includes(name))
     .map(([name, fault]) => [
       name,

@@ -1,7 +1,8 @@
-// Where secrets may appear: in responses that were audited, and never on a disk or in a log.
+// What the audit log must record, and where secrets must not appear: on a disk or in a log.
 import { Violation } from "#test/simulation/world/violation.ts";
-import { type Exchange, field } from "../exchange.ts";
+import { type Call, CLIENT_ADDRESS, type Exchange, field } from "../exchange.ts";
 import { AUDIT_FILE } from "../node.ts";
+import { LOG_DIRECTORY } from "../platform/file-system.ts";
 
 /** Begins every value that the clients store. */
 export const SECRET_PREFIX = "plain-secret-";
@@ -15,40 +16,53 @@ const CREDENTIAL_FIELDS = [
   "data.password",
 ];
 /** Of initializations and rekeys, which are never audited. */
-const KEY_FIELDS = ["root_token", "keys", "keys_base64"];
+const KEY_FIELDS = ["root_token", "keys", "keys_base64", "recovery_keys", "recovery_keys_base64"];
+const UNAUDITED = /^sys\/(health|seal|leader|init|unseal|rekey|generate-root)/;
 /** Identifies a request in the audit log. Its ID would not: an unwrapped response has that of the wrapping. */
 export const CORRELATION_HEADER = "x-correlation-id";
 
 function valuesOf(exchange: Exchange, names: readonly string[]): string[] {
-  return names.flatMap((name) => field(exchange, name) ?? []).map(String);
+  return names
+    .flatMap((name) => field(exchange, name) ?? [])
+    .map(String)
+    .filter(Boolean);
 }
 
 export class Secrecy {
   /** With one character for each byte. */
   readonly #secrets = new Set(PREFIXES);
   readonly #written = new Map<string, Uint8Array[]>();
-  /** The requests whose response has an audit entry on any node. */
+  /** The file, type and request of each entry on any node. */
   readonly #audited = new Set<string>();
+
+  /** Whether the disk of an audit log has been full. */
+  mayFailToAudit = false;
 
   stored(node: string, path: string, bytes: Uint8Array): void {
     this.#written.getOrInsert(`${node}:${path}`, []).push(bytes);
-    if (path !== AUDIT_FILE) return;
+    if (!path.startsWith(LOG_DIRECTORY)) return;
     for (const line of Buffer.from(bytes).toString().split("\n").filter(Boolean)) {
-      const entry = { json: JSON.parse(line) };
-      if (field(entry, "type") === "response" && !field(entry, "error"))
-        this.#audited.add(String(field(entry, `request.headers.${CORRELATION_HEADER}`)));
+      const { type, request, error } = JSON.parse(line);
+      if (request?.remote_address === CLIENT_ADDRESS)
+        this.#audited.add(`${path} ${type}${error ? " error" : ""} ${request.headers?.[CORRELATION_HEADER]}`);
     }
   }
 
+  isAudited({ begunAt, outcome }: Exchange, file = AUDIT_FILE): boolean {
+    const has = (type: string): boolean => this.#audited.has(`${file} ${type} ${begunAt}`);
+    return outcome === "succeeded"
+      ? has("request") && has("response")
+      : has("request") || has("request error");
+  }
+
   /** @throws Violation */
-  received(exchange: Exchange): void {
-    const credentials = valuesOf(exchange, CREDENTIAL_FIELDS);
+  received(exchange: Exchange, { path }: Call): void {
     const rawKeys = valuesOf(exchange, ["keys_base64"]).map((key) => atob(key));
-    for (const secret of [...credentials, ...valuesOf(exchange, KEY_FIELDS), ...rawKeys])
+    for (const secret of [...valuesOf(exchange, [...CREDENTIAL_FIELDS, ...KEY_FIELDS]), ...rawKeys])
       this.#secrets.add(secret);
-    const hasSecret = credentials.length > 0 || PREFIXES.some((prefix) => exchange.bytes.includes(prefix));
-    if (hasSecret && !this.#audited.has(String(exchange.begunAt)))
-      throw new Violation("secrets are audited", exchange.summary);
+    const needsEntry = exchange.outcome === "succeeded" || (exchange.status === 403 && !this.mayFailToAudit);
+    if (needsEntry && !UNAUDITED.test(path) && !this.isAudited(exchange))
+      throw new Violation("requests are audited", exchange.summary);
   }
 
   /** @throws Violation */

@@ -48,6 +48,10 @@ export class FileSystem {
     return Math.max(0, CAPACITY_BYTES - used - this.foreignBytes);
   }
 
+  get newestLevel(): LevelData | undefined {
+    return [...this.#entries.values()].findLast(({ level }) => level)?.level;
+  }
+
   freeBytesAt(path: string): number {
     if (path.startsWith(LOG_DIRECTORY)) return this.isLogVolumeFull ? 0 : CAPACITY_BYTES;
     return path.startsWith(DATA_DIRECTORY) ? this.freeBytes : CAPACITY_BYTES;

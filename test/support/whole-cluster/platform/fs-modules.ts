@@ -110,6 +110,7 @@ function syncCallsOf(thread: Thread) {
       if (recursive) files().makeDirectories(pathOf(path));
       else files().create(pathOf(path), true, mode);
     },
+    mkdtempSync: (prefix: string) => files().makeDirectories(prefix + thread.process.machine.starts).path,
     rmSync(path: string, options?: Options): void {
       if (!options?.force || files().find(pathOf(path))) files().remove(pathOf(path));
     },

@@ -1,8 +1,10 @@
 // A simulated host: its address, clocks and disk.
+
+import type { SharedStore } from "#storage/shared-log/shared-store.ts";
+import type { FaultPoint } from "./fault-points.ts";
 import { FileSystem } from "./file-system.ts";
 import type { Network } from "./network.ts";
 import type { Thread } from "./thread.ts";
-import type { TrapSite } from "./traps.ts";
 import type { World } from "./world.ts";
 
 /** The true time at which each simulation begins. */
@@ -23,7 +25,8 @@ export class Machine {
   starts = 0;
   /** Sees each message when its signature begins on libuv's pool. */
   onSign: (message: Uint8Array) => void = () => {};
-  onTrapSite: (thread: Thread, site: TrapSite, subject: unknown) => void = () => {};
+  connectToBackend: ((thread: Thread) => SharedStore) | undefined;
+  onFaultPoint: (thread: Thread, point: FaultPoint, subject: unknown) => void = () => {};
 
   constructor(network: Network, name: string, address: string) {
     this.world = network.world;

@@ -7,7 +7,6 @@ import { Script } from "node:vm";
 import { build, type Plugin, transform } from "esbuild";
 import type { Patch } from "#test/mutants/planted-bug.ts";
 import { GLOBALS, THREADS_DIRECTORY } from "./runtime.ts";
-import { TRAP_PATCHES } from "./traps.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const FILE_NAME = "simulated-server.js";
@@ -28,17 +27,22 @@ const ENTRY = `
     "request-thread": async () => (await import("#apps/server/threads/request-thread.ts")).run(),
     "consensus-thread": async () => (await import("#apps/server/threads/consensus-thread.ts")).run(),
     "log-thread": async () => (await import("#apps/server/threads/log-thread.ts")).run(),
-    main: async () => process.exit(await (await import("#apps/server/server-command.ts")).run(process.argv.slice(2))),
+    async main() {
+      await import("#test/whole-cluster/platform/fault-points.ts");
+      process.exit(await (await import("#apps/server/server-command.ts")).run(process.argv.slice(2)));
+    },
   };`;
 
 const THREAD_ENTRY = /\/threads\/(request|consensus|log)-thread\.ts$/;
-const IMPORTS = /^[^]*from "[^"]+";\n/;
+const IMPORTS = /^.*from "[^"]+";\n/s;
 /** A module's private variable, or its private object, unless sharing that among threads cannot matter. */
 const MODULE_STATE =
   /^let (\w+)(?::.*?)?(?: = (.*))?;$|^const ([a-z]\w*)(?::.*?)? = (new (?!Text|Weak|AsyncLocal)(?!.*\)\.).*);$/gm;
 
-/** Modules that would change the simulator's own process. */
+/** A backend's driver, and the modules that would change the simulator's own process. */
 const REPLACED: Readonly<Record<string, string>> = {
+  "src/physical/postgresql/postgresql-store.ts":
+    "export const PostgresqlStore = { open: async () => simulated.sharedStore() };",
   "src/lib/base/reject-code-from-strings.ts": "export function rejectCodeFromStrings() {}",
   "src/storage/level/native-binding.ts":
     "export function requireBindingVersion() {} export function selectBinding() {}",
@@ -56,7 +60,7 @@ export class Program {
 
   /** @throws Error if a patch does not fit exactly one place */
   static async build(patches: readonly Patch[] = []): Promise<Program> {
-    const unused = new Set([...patches, ...TRAP_PATCHES]);
+    const unused = new Set(patches);
     const { outputFiles } = await build({
       stdin: { contents: ENTRY, resolveDir: ROOT },
       absWorkingDir: ROOT,
@@ -143,7 +147,8 @@ function patchedSources(patches: Set<Patch>): Plugin {
 /** Gives each simulated thread its own value of the module's state, as a real thread has. */
 async function withStatePerThread(source: string): Promise<string> {
   const define: Record<string, string> = {};
-  const declared = source.replace(MODULE_STATE, (_, variable, first, constant, object) => {
+  const declared = source.replace(MODULE_STATE, (_, ...groups) => {
+    const [variable, first, constant, object] = groups;
     const name = variable ?? constant;
     define[name] = `${name}OfThread.value`;
     return `const ${name}OfThread = simulated.perThread(() => (${first ?? object}));`;

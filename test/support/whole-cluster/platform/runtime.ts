@@ -4,6 +4,7 @@ import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { basename } from "node:path";
 import { cryptoModuleOf, ZLIB_MODULE } from "./crypto-module.ts";
+import type { FaultPoint } from "./fault-points.ts";
 import { fsModulesOf, USER_ID } from "./fs-modules.ts";
 import { GRPC_MODULE, HTTP2_MODULE } from "./grpc-modules.ts";
 import { levelModuleOf } from "./level.ts";
@@ -14,7 +15,6 @@ import type { Process } from "./process.ts";
 import type { Program } from "./program.ts";
 import { Thread, ThreadEnded } from "./thread.ts";
 import { CLOCKS, PROMISE_TIMERS, TIMERS } from "./timers.ts";
-import type { TrapSite } from "./traps.ts";
 import type { Cells } from "./waiters.ts";
 
 /** These only compute. Packages are shared by all simulated threads too. */
@@ -97,7 +97,8 @@ const SHARED_MODULES: Readonly<Record<string, object>> = {
   "node:module": {
     flushCompileCache: () => {},
     findPackageJSON: () => "/opt/coffer/package.json",
-    createRequire: () => (path: string) => Reflect.get(SIMULATED.engines, path.replace(/^[./]+|\.ts$/g, ""))(),
+    createRequire: () => (path: string) =>
+      Reflect.get(SIMULATED.engines, path.replace(/^[./]+|\.ts$/g, ""))(),
   },
   "@grpc/grpc-js": GRPC_MODULE,
 };
@@ -125,13 +126,15 @@ const SIMULATED = {
   engines: {},
   now: CLOCKS.now,
   perThread: <T>(first: () => T) => new PerThread(first),
-  stopsAt(site: TrapSite, subject: unknown): boolean {
+  stopsAt(point: FaultPoint, subject: unknown): boolean {
     const thread = Thread.running;
-    if (thread.isAlive) thread.process.machine.onTrapSite(thread, site, subject);
+    if (thread.isAlive) thread.process.machine.onFaultPoint(thread, point, subject);
     return !thread.isAlive;
   },
+  sharedStore: () => Thread.running.process.machine.connectToBackend?.(Thread.running),
   random: () => Thread.running.process.random.next() / 2 ** 32,
-  notify: (cells: Cells, at: number, limit?: number) => Thread.running.process.waiters.notify(cells, at, limit),
+  notify: (cells: Cells, at: number, limit?: number) =>
+    Thread.running.process.waiters.notify(cells, at, limit),
   waitAsync: (cells: Cells, at: number, expected: number, timeoutMs?: number) =>
     Thread.running.process.waiters.wait(Thread.running, { cells, at, expected, timeoutMs }),
   wait(cells: Cells, at: number, expected: number, timeoutMs?: number): string {
@@ -143,7 +146,9 @@ const SIMULATED = {
   },
   timeoutSignal(ms: number): AbortSignal {
     const controller = new AbortController();
-    Thread.running.after(ms, () => controller.abort(new DOMException("The operation timed out", "TimeoutError")));
+    Thread.running.after(ms, () =>
+      controller.abort(new DOMException("The operation timed out", "TimeoutError")),
+    );
     return controller.signal;
   },
 };

@@ -57,41 +57,42 @@ function delayOf(ms: number): number {
 const clear = (timer: Timer | undefined): void => timer?.close();
 
 export const TIMERS = {
-    setTimeout: (run: Callback, ms = 1, ...args: unknown[]) =>
-      new Timer(() => run(...args), delayOf(ms)),
-    setInterval: (run: Callback, ms = 1) => new Timer(run, delayOf(ms), true),
-    setImmediate: (run: Callback, ...args: unknown[]) => new Timer(() => run(...args), TURN_MS),
-    clearTimeout: clear,
-    clearInterval: clear,
-    clearImmediate: clear,
+  setTimeout: (run: Callback, ms = 1, ...args: unknown[]) => new Timer(() => run(...args), delayOf(ms)),
+  setInterval: (run: Callback, ms = 1) => new Timer(run, delayOf(ms), true),
+  setImmediate: (run: Callback, ...args: unknown[]) => new Timer(() => run(...args), TURN_MS),
+  clearTimeout: clear,
+  clearInterval: clear,
+  clearImmediate: clear,
 };
 
-  const wait = (ms: number, value: unknown, { signal }: Abortable = {}): Promise<unknown> =>
-    new Promise((resolve, reject) => {
-      const abort = (): void => {
-        timer.close();
-        const error = new Error("The operation was aborted", { cause: signal?.reason });
-        reject(Object.assign(error, { name: "AbortError", code: "ABORT_ERR" }));
-      };
-      const done = (): void => {
-        signal?.removeEventListener("abort", abort);
-        resolve(value);
-      };
-      const timer = new Timer(done, ms);
-      if (signal?.aborted) abort();
-      else signal?.addEventListener("abort", abort, { once: true });
-    });
+const wait = (ms: number, value: unknown, { signal }: Abortable = {}): Promise<unknown> =>
+  new Promise((resolve, reject) => {
+    const abort = (): void => {
+      timer.close();
+      const error = new Error("The operation was aborted", { cause: signal?.reason });
+      reject(Object.assign(error, { name: "AbortError", code: "ABORT_ERR" }));
+    };
+    const done = (): void => {
+      signal?.removeEventListener("abort", abort);
+      resolve(value);
+    };
+    const timer = new Timer(done, ms);
+    if (signal?.aborted) abort();
+    else signal?.addEventListener("abort", abort, { once: true });
+  });
 
 export const PROMISE_TIMERS = {
-    setTimeout: (ms = 1, value?: unknown, options?: Abortable) => wait(delayOf(ms), value, options),
-    setImmediate: (value?: unknown, options?: Abortable) => wait(TURN_MS, value, options),
+  setTimeout: (ms = 1, value?: unknown, options?: Abortable) => wait(delayOf(ms), value, options),
+  setImmediate: (value?: unknown, options?: Abortable) => wait(TURN_MS, value, options),
 };
 
 const now = (): number => Thread.running.process.machine.wallMs;
 
 export const CLOCKS = {
   now,
-  Date: new Proxy(Date, { construct: (_, args) => Reflect.construct(Date, args.length === 0 ? [now()] : args) }),
+  Date: new Proxy(Date, {
+    construct: (_, args) => Reflect.construct(Date, args.length === 0 ? [now()] : args),
+  }),
   performance: {
     now: () => Thread.running.world.nowMs - Thread.running.process.startedAtMs,
     get timeOrigin() {

@@ -1,5 +1,6 @@
 // The event loop of a simulation. It runs one event at a time, with all promise callbacks that follow from
 // it, so at any moment exactly one simulated thread is running.
+import type { EventEmitter } from "node:events";
 import { crc32 } from "node:zlib";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { Trace } from "#test/simulation/world/trace.ts";
@@ -47,7 +48,8 @@ export class World {
   /** Runs events until `story` has ended. It may wait only for events of this world. @throws its failure */
   async run(story: () => Promise<void>): Promise<void> {
     let isOver = false;
-    const uncaught = (error: unknown): void => (Thread.current ? Thread.current.fail(error) : this.fail(error));
+    const uncaught = (error: unknown): void =>
+      Thread.current ? Thread.current.fail(error) : this.fail(error);
     const step = (): void => {
       if (isOver || this.#failure) return;
       Thread.current = undefined;
@@ -60,7 +62,7 @@ export class World {
       this.trace.number(event.atMs);
       void event.run();
     };
-    process.on("uncaughtException", uncaught).on("unhandledRejection", uncaught);
+    const release = takeUncaughtErrors(uncaught);
     this.time.after(0, () =>
       story().then(
         () => {
@@ -73,7 +75,22 @@ export class World {
       for (let count = 0; count < BATCH; count++) setImmediate(step);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    process.off("uncaughtException", uncaught).off("unhandledRejection", uncaught);
+    release();
     if (this.#failure) throw this.#failure.error;
   }
+}
+
+/** They belong to simulated threads, so the test runner must not see them. @returns a function that undoes this */
+function takeUncaughtErrors(listener: (error: unknown) => void): () => void {
+  const events: EventEmitter = process;
+  const others = ["uncaughtException", "unhandledRejection"].map(
+    (name) => [name, events.listeners(name)] as const,
+  );
+  for (const [name] of others) events.removeAllListeners(name).on(name, listener);
+  return () => {
+    for (const [name, listeners] of others) {
+      events.off(name, listener);
+      for (const other of listeners) events.on(name, other as () => void);
+    }
+  };
 }

@@ -5,8 +5,7 @@ import type { Actor, Story } from "../actor.ts";
 import type { Call } from "../exchange.ts";
 import { CRASH_KINDS, type CrashKind, type Node } from "../node.ts";
 import { withNodeDown } from "../operator.ts";
-import type { TrapSite } from "../platform/traps.ts";
-import { createToken } from "./credentials.ts";
+import type { FaultPoint } from "../platform/fault-points.ts";
 
 /** Longer than a standby resends a request, and shorter than the delay after a second crash. */
 const ARMED_MS = { request: 8000, work: 15_000 };
@@ -14,7 +13,7 @@ const ARMED_MS = { request: 8000, work: 15_000 };
 const MAX_WORK_CRASHES = 4;
 
 interface Bug {
-  readonly site: TrapSite;
+  readonly point: FaultPoint;
   readonly subject: string;
   /** Makes the cluster run into it. */
   cause(): Promise<unknown>;
@@ -37,14 +36,14 @@ function restartCrashed(actor: Actor, node: Node): Promise<void> {
   });
 }
 
-async function suffer(actor: Actor, { site, subject, cause }: Bug, armedMs: number): Promise<Damage> {
+async function suffer(actor: Actor, { point, subject, cause }: Bug, armedMs: number): Promise<Damage> {
   const { traps, troubles, world } = actor.cluster;
   const kind: CrashKind = actor.random.pick(CRASH_KINDS);
   const restarts: Promise<unknown>[] = [];
   let [down, mostDown] = [0, 0];
   const isAlone = troubles.watch();
   const trap = {
-    site,
+    point,
     subject,
     spring(node: Node): CrashKind | undefined {
       if (restarts.length >= MAX_WORK_CRASHES) return undefined;
@@ -66,22 +65,26 @@ async function suffer(actor: Actor, { site, subject, cause }: Bug, armedMs: numb
 function requestBug(actor: Actor): Bug {
   const { name } = actor;
   const path = `kv1/${name}`;
-  const [site, subject, call] = actor.random.pick<[TrapSite, string, Call]>([
+  const [point, subject, call] = actor.random.pick<[FaultPoint, string, Call]>([
     ["handler", path, { method: "PUT", path, body: { a: "1" } }],
     ["handler", path, { method: "GET", path, headers: { "X-Vault-Forward": "active-node" } }],
     ["standby read", path, { method: "GET", path }],
-    ["response", name, { method: "PUT", path: "auth/token/create", body: { meta: { trap: name } } }],
+    ["response", `/v1/${path}`, { method: "PUT", path, body: { a: "1" } }],
     ["proposal", "large", { method: "PUT", path, body: { a: "x".repeat(60_000) } }],
   ]);
-  return { site, subject, cause: () => actor.send(call) };
+  return { point, subject, cause: () => actor.send(call) };
 }
 
 function workBug(actor: Actor): Bug {
   const { name } = actor;
   return actor.random.pick<Bug>([
-    { site: "expiry", subject: name, cause: () => createToken(actor, { ttl: 1, meta: { trap: name } }) },
     {
-      site: "periodic task",
+      point: "revocation",
+      subject: name,
+      cause: () => actor.put("auth/token/create", { ttl: 1, meta: { fault: name } }),
+    },
+    {
+      point: "periodic task",
       subject: "key rotation",
       cause: () => actor.send({ method: "PUT", path: "sys/step-down" }),
     },

@@ -1,34 +1,61 @@
 // Users store and encrypt data, and administrators move it.
 import { Violation } from "#test/simulation/world/violation.ts";
 import { type Actor, type Story, succeeded } from "../actor.ts";
-import { type Call, type Exchange, field, type Interval, text } from "../exchange.ts";
-import { Access } from "../models/access.ts";
+import { type Call, type Exchange, field, get, type Interval, put, remove, text } from "../exchange.ts";
+import { Fact, REJECTED } from "../models/fact.ts";
 import { SECRET_PREFIX } from "../models/secrecy.ts";
+import { KUBERNETES_HOST } from "../neighbors.ts";
 import type { Node } from "../node.ts";
-import { createToken, FIXED_SECRET, LEASE_SECONDS, LEASED_SECRET, mount } from "./credentials.ts";
+import { SERVES } from "../operator.ts";
+import { enableAuth } from "./logins.ts";
+import {
+  aim,
+  answered,
+  change,
+  type Effect,
+  FIXED_SECRET,
+  HOUR_SECONDS,
+  policyOf,
+  probe,
+  recording,
+  refuse,
+  use,
+  WRITE,
+  watch,
+  withdraw,
+} from "./steps.ts";
+import { OTP_ROLE } from "./tokens.ts";
 
 const SURVIVES = "acknowledged data survives";
 const KEYS = ["kv1/a", "kv2/data/b", "kv2/data/c"] as const;
-const USER_POLICY = `
-  path "${FIXED_SECRET}" { capabilities = ["read"] }
-  path "${LEASED_SECRET}" { capabilities = ["update"] }
-  path "transit/sign/*" { capabilities = ["update"] }
-  path "auth/token/create" { capabilities = ["update"] }`;
+const USER_POLICY = policyOf({
+  ...{ [FIXED_SECRET]: "read", [WRITE.path]: "create update" },
+  ...{ "+/creds/*": "update", "transit/sign/*": "update", "auth/token/create": "update" },
+});
+const KEPT_VERSIONS = 3;
 
 /** Creates what all stories share. */
 export async function prepareData(actor: Actor): Promise<void> {
   await actor.put("sys/mounts/kv1", { type: "kv" });
   await actor.put("sys/mounts/kv2", { type: "kv", options: { version: "2" } });
   await actor.put("sys/mounts/transit", { type: "transit" });
-  await actor.put("sys/mounts/ssh", { type: "ssh", config: { default_lease_ttl: `${LEASE_SECONDS}s` } });
-  await actor.put("ssh/roles/otp", { key_type: "otp", default_user: "user", cidr_list: "10.0.0.0/8" });
-  await actor.put("sys/auth/approle", { type: "approle" });
-  await actor.put("sys/policies/acl/user", { policy: USER_POLICY });
+  await actor.put("sys/mounts/otp", { type: "ssh", config: { default_lease_ttl: HOUR_SECONDS } });
+  await actor.put("otp/roles/shared", OTP_ROLE);
+  await enableAuth(actor, "approle");
+  await actor.put("sys/auth/kubernetes", { type: "kubernetes" });
+  await actor.put("auth/kubernetes/config", {
+    kubernetes_host: KUBERNETES_HOST,
+    token_reviewer_jwt: "a.b.c",
+  });
+  await actor.put("sys/policies/acl/user", USER_POLICY);
   await actor.put(FIXED_SECRET, { value: `${SECRET_PREFIX}0` });
+}
+
+/** @param saved the snapshot that has been restored @throws Violation */
+export async function checkRegisters(actor: Actor, saved?: Interval): Promise<void> {
   for (const key of KEYS)
-    actor.recheck(
-      async (node, state) => void (await actor.untilAnswered(() => read(actor, key, node, state))),
-    );
+    await actor.onAllNodes((node) => actor.untilAnswered(() => read(actor, key, node, saved)));
+  actor.cluster.registers.check();
 }
 
 function valueIn(response: Exchange): number {
@@ -66,13 +93,72 @@ async function write(actor: Actor, key: string, seen?: Exchange): Promise<void> 
 
 async function useKv(actor: Actor, key: string): Promise<void> {
   const { world } = actor.cluster;
-  const untilMs = world.nowMs + actor.random.between(500, 4000);
+  await aim(actor, 0.7);
+  const untilMs = world.nowMs + actor.random.between(500, 2500);
   while (world.nowMs < untilMs) {
     if (actor.random.chance(0.5)) await write(actor, key);
     const seen = await read(actor, key);
     if (key.startsWith("kv2") && seen.status === 200 && actor.random.chance(0.5))
       await write(actor, key, seen);
-    await actor.pause(0, actor.random.pick([2, 300, 800]));
+    await actor.pause(0, actor.random.pick([2, 300, 1200]));
+  }
+}
+
+function patch(path: string, data: object): Call {
+  return {
+    method: "PATCH",
+    path,
+    body: { data },
+    headers: { "Content-Type": "application/merge-patch+json" },
+  };
+}
+
+/** One client changes a secret of KV version 2 at random, and a list of its versions predicts each read. */
+async function useVersions(actor: Actor): Promise<void> {
+  const { name, random } = actor;
+  const [data, metadata] = [`kv2/data/${name}`, `kv2/metadata/${name}`];
+  let versions: { value: string; state: "live" | "deleted" | "destroyed" }[] = [];
+  const readable = (at: number) =>
+    versions[at]?.state === "live" && at >= versions.length - KEPT_VERSIONS ? versions[at].value : REJECTED;
+  const predict = () => [readable(versions.length - 1), ...[0, 1, 2].map(readable)];
+  const facts = ["", "?version=1", "?version=2", "?version=3"].map((query) =>
+    watch(actor, get(data + query), { field: "data.data.value" }),
+  );
+  const write = (step: number): Call => {
+    const [value, cas] = [`${SECRET_PREFIX}${step}`, versions.length];
+    const mayPatch = readable(cas - 1) !== REJECTED && random.chance(0.3);
+    versions.push({ value, state: "live" });
+    return { ...(mayPatch ? patch(data, {}) : put(data)), body: { data: { value }, options: { cas } } };
+  };
+  const mark = (operation: string, state: "live" | "deleted" | "destroyed") => (): Call => {
+    const at = random.below(versions.length);
+    if (versions[at] && versions[at].state !== "destroyed") versions[at].state = state;
+    const isLatest = operation === "delete" && at === versions.length - 1;
+    return isLatest ? remove(data) : put(`kv2/${operation}/${name}`, { versions: [at + 1] });
+  };
+  const [deletion, undeletion] = [mark("delete", "deleted"), mark("undelete", "live")];
+  const destruction = mark("destroy", "destroyed");
+  const purge = (): Call => {
+    versions = [];
+    return remove(metadata);
+  };
+  await change(actor, put(metadata, { max_versions: KEPT_VERSIONS, cas_required: true }));
+  const middle = [write, deletion, destruction, undeletion, undeletion, write].map((next) => ({
+    next,
+    order: random.next(),
+  }));
+  const order = [write, write, ...middle.sort((a, b) => a.order - b.order).map(({ next }) => next)];
+  for (const [step, next] of [...order, ...(random.chance(0.4) ? [purge, write] : [])].entries()) {
+    const before = predict();
+    const call = next(step);
+    const effects = predict().map((value, at): Effect => [facts[at] as Fact, value]);
+    await change(actor, call, ...effects.filter(([, value], at) => value !== before[at]));
+    if (next === undeletion) await Promise.all(facts.map((fact) => use(actor, fact)));
+    if (step === 1)
+      await refuse(
+        actor,
+        ...[undefined, 0, 1, 3].map((cas) => put(data, { data: { value: "stale" }, options: { cas } })),
+      );
   }
 }
 
@@ -81,41 +167,71 @@ export const DATA_STORIES: Readonly<Record<string, Story>> = {
     const key = actor.random.pick(KEYS);
     await Promise.all([useKv(actor, key), useKv(actor, key)]);
   },
+  "kv-versions": useVersions,
+  async "kv-patches"(actor) {
+    const path = `kv2/data/${actor.name}`;
+    await change(actor, put(path, { data: { a: "0" } }));
+    const facts = ["b", "c", "d"].map(
+      (key) => [key, watch(actor, get(path), { field: `data.data.${key}` })] as const,
+    );
+    await aim(actor);
+    await Promise.all(
+      facts.map(([key, fact]) =>
+        recording(actor, [[fact, key]], () => actor.send(patch(path, { [key]: key })))(),
+      ),
+    );
+    await Promise.all(facts.map(([, fact]) => use(actor, fact)));
+  },
+  async "kv-deletion"(actor) {
+    const folder = `kv1/${actor.name}`;
+    const [secret, list] = [
+      watch(actor, get(`${folder}/a`)),
+      watch(actor, get(`${folder}?list=true`), { field: "data.keys" }),
+    ];
+    await change(actor, put(`${folder}/b`, { a: "1" }), [list, ["b"]]);
+    await change(actor, put(`${folder}/a`, { a: "1" }), [list, ["a", "b"]], [secret, true]);
+    await change(actor, remove(`${folder}/a`), [list, ["b"]], [secret, REJECTED]);
+  },
   async encryption(actor) {
     const key = `transit/keys/${actor.name}`;
     const plaintext = btoa(SECRET_PREFIX + actor.name);
-    const encrypt = async () =>
-      text(await actor.put(`transit/encrypt/${actor.name}`, { plaintext }), "data.ciphertext");
-    await actor.put(key);
-    const old = await encrypt();
-    await Promise.all([actor.put(`${key}/rotate`), actor.put(`${key}/rotate`)]);
-    const current = await encrypt();
-    if (Number(/^vault:v(\d+)/.exec(current)?.[1]) < 3)
-      throw new Violation(SURVIVES, `${key} lost a rotation: ${current}`);
-    const oldVersion = new Access(`version 1 of ${key}`);
-    const decrypt = async (node: Node, state?: Interval): Promise<void> => {
-      for (const [ciphertext, access] of [
-        [old, oldVersion],
-        [current, new Access(key)],
-      ] as const) {
-        const call: Call = { method: "PUT", path: `transit/decrypt/${actor.name}`, body: { ciphertext } };
-        const response = await actor.untilAnswered(() => actor.send(call, node));
-        access.judge(response, state);
-        if (response.status === 200 && field(response, "data.plaintext") !== plaintext)
-          throw new Violation(SURVIVES, response.summary);
-      }
+    const exists = new Fact(key);
+    const encrypt = async (version: number, needs: Fact[]): Promise<Fact> => {
+      const ciphertext = text(
+        await actor.put(`transit/encrypt/${actor.name}`, { plaintext }),
+        "data.ciphertext",
+      );
+      if (!ciphertext.startsWith(`vault:v${version}:`))
+        throw new Violation(SURVIVES, `${key} is not at version ${version}: ${ciphertext}`);
+      const fact = watch(actor, put(`transit/decrypt/${actor.name}`, { ciphertext }), {
+        field: "data.plaintext",
+        needs,
+      });
+      fact.values.add(plaintext, { begunAt: 1, endedAt: 1 });
+      return fact;
     };
-    actor.recheck(decrypt);
-    await decrypt(actor.anyNode());
-    const body = { min_decryption_version: 2 };
-    succeeded(await actor.change(oldVersion.granted, false, { method: "PUT", path: `${key}/config`, body }));
-    await actor.onAllNodes((node) => decrypt(node));
+    await change(actor, put(key), [exists, true]);
+    const old = await encrypt(1, [exists]);
+    const rotated = new Fact(`version 3 of ${key}`);
+    const rotate = () => change(actor, put(`${key}/rotate`));
+    await recording(actor, [[rotated, true]], () =>
+      Promise.all([rotate(), rotate()]).then(() => actor.must(get(key))),
+    )();
+    const current = await encrypt(3, [exists, rotated]);
+    await refuse(actor, remove(key), get(`transit/export/encryption-key/${actor.name}`));
+    await withdraw(
+      actor,
+      put(`${key}/config`, { min_decryption_version: 2, deletion_allowed: true }),
+      old,
+      current,
+    );
+    if (actor.random.chance(0.5)) await withdraw(actor, remove(key), exists, current);
   },
   // A signature has no commit that would notice a revocation, and may wait long for its turn.
   "queued-signatures": (actor) =>
     actor.alone("signatures", async () => {
       await actor.put(`transit/keys/${actor.name}`, { type: "ecdsa-p384" });
-      const { id } = await createToken(actor);
+      const id = text(await actor.put("auth/token/create", { policies: ["user"] }), "auth.client_token");
       const node = actor.cluster.leader(actor.random);
       const { machine } = node;
       const sign: Call = {
@@ -144,37 +260,48 @@ export const DATA_STORIES: Readonly<Record<string, Story>> = {
       machine.onSign = () => {};
     }),
   async "mount-move"(actor) {
-    const [from, to] = [actor.name, `${actor.name}-moved`];
-    const value = SECRET_PREFIX + actor.name;
-    const readAt = async (path: string, access: Access, node: Node, state?: Interval): Promise<void> => {
-      const response = await actor.untilAnswered(() =>
-        actor.send({ method: "GET", path: `${path}/x` }, node),
-      );
-      access.judge(response, state);
-      if (response.status === 200 && field(response, "data.value") !== value)
-        throw new Violation(SURVIVES, response.summary);
-    };
-    await mount(actor, `sys/mounts/${from}`, { type: "kv" });
-    await actor.put(`${from}/x`, { value });
-    const [oldPath, newPath] = [new Access(`the mount ${from}`), new Access(`the mount ${to}`)];
-    await readAt(from, oldPath, actor.anyNode());
+    const [from, to, value] = [actor.name, `${actor.name}-moved`, SECRET_PREFIX + actor.name];
+    const [old, moved] = [from, to].map((path) =>
+      watch(actor, get(`${path}/x`), { field: "data.value" }),
+    ) as [Fact, Fact];
+    await change(actor, put(`sys/mounts/${from}`, { type: "kv" }));
+    await change(actor, put(`${from}/x`, { value }), [old, value]);
+    await refuse(actor, put(`sys/mounts/${from}`, { type: "kv" }), put("sys/remount", { from, to: "kv1" }));
+    await aim(actor, 0.7);
     // A move is acknowledged by its status, not by the response that starts it.
-    await oldPath.granted.change(false, actor.cluster.clients.next(), async () => {
-      const started = await actor.untilAnswered(() =>
-        actor.send({ method: "PUT", path: "sys/remount", body: { from, to } }),
-      );
-      const id = field(started, "data.migration_id");
-      let last = started;
-      await actor.until("the cluster serves again", `the move of ${from}`, async () => {
-        last = await actor.send({ method: "GET", path: id ? `sys/remount/status/${id}` : `${to}/x` });
-        return id ? field(last, "data.migration_info.status") === "success" : last.status === 200;
-      });
-      return last;
-    });
-    actor.recheck((node, state) => readAt(to, newPath, node, state));
-    await actor.onAllNodes((node) => Promise.all([readAt(from, oldPath, node), readAt(to, newPath, node)]));
-    if (actor.random.chance(0.5)) return;
-    succeeded(await actor.change(newPath.granted, false, { method: "DELETE", path: `sys/mounts/${to}` }));
-    await actor.onAllNodes((node) => readAt(to, newPath, node));
+    await recording(
+      actor,
+      [
+        [old, REJECTED],
+        [moved, value],
+      ],
+      async () => {
+        let last = succeeded(await answered(actor, () => actor.send(put("sys/remount", { from, to }))));
+        const status = get(`sys/remount/status/${text(last, "data.migration_id")}`);
+        await actor.until(SERVES, `the move of ${from}`, async () => {
+          last = await actor.send(status);
+          return field(last, "data.migration_info.status") === "success";
+        });
+        return last;
+      },
+    )();
+    await probe(actor, old, moved);
+  },
+  async "mount-disabled"(actor) {
+    const [path, { nodes, leftovers }] = [`sys/mounts/${actor.name}`, actor.cluster];
+    const secret = watch(actor, get(`${actor.name}/x`));
+    await change(actor, put(path, { type: "kv" }));
+    const uuid = text(await actor.must(get(path)), "data.uuid");
+    await change(actor, put(`${actor.name}/x`, { a: "1" }), [secret, true]);
+    await Promise.all([
+      withdraw(actor, remove(path), secret),
+      actor.pause(150, 160).then(() => actor.send(put(`${actor.name}/late`, { a: "1" }))),
+    ]);
+    leftovers.set(`the data of ${path}`, async () =>
+      nodes.every(({ records }) => !records.keys().some((key) => key.includes(`${uuid}/`))),
+    );
+    // The path may still be in use by the removal.
+    await answered(actor, () => actor.send(put(path, { type: "kv" })));
+    await probe(actor, secret);
   },
 };

@@ -1,5 +1,7 @@
 // What goes wrong. Each fault ends by itself.
+import { Violation } from "#test/simulation/world/violation.ts";
 import type { Actor, Story } from "../actor.ts";
+import { field, get, put } from "../exchange.ts";
 import type { Node } from "../node.ts";
 import { bringUp, withNodeDown } from "../operator.ts";
 import { Socket } from "../platform/socket.ts";
@@ -11,10 +13,10 @@ export function victim({ cluster, random }: Actor): Node {
   return random.chance(0.5) ? cluster.leader(random) : random.pick(cluster.nodes);
 }
 
-async function cut(actor: Actor, links: readonly (readonly [Node, Node])[]): Promise<void> {
+async function cut(actor: Actor, links: readonly (readonly [Node, Node])[], maxMs = 6000): Promise<void> {
   const heals = links.map(([from, to]) => actor.cluster.network.cut(from.machine, to.machine));
   actor.note(`cuts ${links.map(([from, to]) => `${from.name}→${to.name}`).join(" ")}`);
-  await actor.pause(300, 6000);
+  await actor.pause(300, maxMs);
   for (const heal of heals) heal();
   actor.note("heals");
 }
@@ -40,12 +42,12 @@ async function atSync(actor: Actor, { machine }: Node, strike: () => void, skipp
   machine.files.beforeSync = () => {};
 }
 
-function crash(end: (node: Node, actor: Actor) => unknown, choose = victim): Story {
+function crash(end: (node: Node, actor: Actor) => unknown, choose = victim, maxDownMs = 4000): Story {
   return (actor) => {
     const node = choose(actor);
     return withNodeDown(actor, node, async () => {
       await end(node, actor);
-      await actor.pause(0, 4000);
+      await actor.pause(0, maxDownMs);
     });
   };
 }
@@ -85,6 +87,79 @@ export async function losePowerSoon(actor: Actor, node: Node): Promise<void> {
   if (hasStruck) await withNodeDown(actor, node, () => actor.pause(0, 1000));
 }
 
+const leader = ({ cluster, random }: Actor): Node => cluster.leader(random);
+
+/** These strike at their planned moment, at which the stories aim. */
+export const LEADER_FAULTS: Readonly<Record<string, Story>> = {
+  "leader-kill": crash((node) => node.kill(), leader, 1000),
+  "leader-restart": crash((node) => node.stop(), leader, 1000),
+  "leader-freeze": (actor) =>
+    leader(actor).freeze(actor.random.between(500, actor.cluster.backend ? 4000 : 2000)),
+  async "leader-isolation"(actor) {
+    const node = leader(actor);
+    await Promise.all([cut(actor, linksOf(actor, node), 3000), loseBackend(actor, [node])]);
+  },
+};
+
+async function loseBackend(actor: Actor, nodes: readonly Node[]): Promise<void> {
+  const links = nodes.flatMap(({ machine }) => actor.cluster.backend?.linkOf(machine) ?? []);
+  if (links.length === 0) return;
+  actor.note(`cuts ${nodes.map(({ name }) => name)} off from the backend`);
+  for (const link of links) link.isCutOff = true;
+  await actor.pause(300, 5000);
+  for (const link of links) link.isCutOff = false;
+}
+
+export const BACKEND_FAULTS: Readonly<Record<string, Story>> = {
+  "backend-outage": (actor) =>
+    loseBackend(actor, actor.random.chance(0.5) ? actor.cluster.nodes : [victim(actor)]),
+  async "lossy-backend"(actor) {
+    const { machine } = victim(actor);
+    const link = actor.cluster.backend?.linkOf(machine) ?? {};
+    actor.note(`delays or loses the backend's responses to ${machine.name}`);
+    Object.assign(link, actor.random.pick([{ faults: 0.2 }, { slowMs: actor.random.between(50, 1000) }]));
+    await actor.pause(1000, 5000);
+    Object.assign(link, { faults: 0, slowMs: 0 });
+  },
+};
+
+/** As when a stale replica is promoted. Nothing may be lost, provided that all nodes keep running. */
+export async function rollBackBackend(actor: Actor): Promise<void> {
+  const records = actor.cluster.backend?.records ?? new Map();
+  const earlier = [...records];
+  await actor.pause(5, actor.random.pick([100, 3000]));
+  actor.note("rolls the backend back");
+  records.clear();
+  for (const [key, value] of earlier) records.set(key, value);
+}
+
+export const PEER_FAULTS: Readonly<Record<string, Story>> = {
+  "peer-outage": (actor) =>
+    actor.alone("peer", async () => {
+      const [peer, node] = [actor.cluster.peer as Node, victim(actor)];
+      await withNodeDown(actor, node, async () => {
+        if (actor.random.chance(0.5)) peer.kill();
+        else peer.losePower();
+        node.kill();
+        node.start();
+        await actor.pause(500, 3000);
+        const status = await actor.send(get("sys/seal-status"), node);
+        if (field(status, "sealed") === false)
+          throw new Violation("only the peer unseals a node", status.summary);
+        peer.start();
+      });
+    }),
+  "peer-isolation": (actor) =>
+    cut(
+      actor,
+      actor.cluster.nodes.map((node) => [node, actor.cluster.peer as Node]),
+    ),
+  async "peer-key-rotation"(actor) {
+    const { peer, peerRootToken: token } = actor.cluster;
+    await actor.must({ ...put("transit/keys/unseal/rotate"), token }, peer);
+  },
+};
+
 export const FAULTS: Readonly<Record<string, Story>> = {
   isolation: (actor) => cut(actor, linksOf(actor, victim(actor))),
   "one-way-cut": (actor) =>
@@ -115,10 +190,7 @@ export const FAULTS: Readonly<Record<string, Story>> = {
     node.kill();
     await Promise.all([losePowerSoon(actor, node), bringUp(actor, node)]);
   },
-  "kill-in-commit": crash(
-    (node, actor) => atSync(actor, actor.anyNode(), () => node.kill()),
-    ({ cluster, random }) => cluster.leader(random),
-  ),
+  "kill-in-commit": crash((node, actor) => atSync(actor, actor.anyNode(), () => node.kill()), leader),
   async outage(actor) {
     const downMs = actor.random.between(500, 12_000);
     const outage = actor.onAllNodes((node) =>
@@ -130,12 +202,7 @@ export const FAULTS: Readonly<Record<string, Story>> = {
     // A machine may start with a wrong clock.
     await Promise.all([outage, actor.random.chance(0.5) && actor.pause(downMs).then(() => stepClock(actor))]);
   },
-  async pause(actor) {
-    const [node, ms] = [victim(actor), actor.random.between(200, 4000)];
-    actor.note(`pauses ${node.name} for ${ms} ms`);
-    for (const thread of node.process?.threads ?? []) thread.stall(ms);
-    await actor.pause(ms);
-  },
+  pause: (actor) => victim(actor).freeze(actor.random.between(200, 4000)),
   async "stalled-thread"(actor) {
     const [node, ms] = [victim(actor), actor.random.between(50, 3000)];
     const threads = node.process?.threads ?? [];
@@ -158,7 +225,7 @@ export const FAULTS: Readonly<Record<string, Story>> = {
   "full-audit-disk": (actor) =>
     actor.alone("full audit disk", async () => {
       const nodes = actor.random.chance(0.3) ? actor.cluster.nodes : [victim(actor)];
-      actor.cluster.clients.mayFailToAudit = true;
+      actor.cluster.secrecy.mayFailToAudit = true;
       actor.note(`fills the audit disk of ${nodes.map(({ name }) => name).join(" ")}`);
       for (const { machine } of nodes) machine.files.isLogVolumeFull = true;
       await actor.pause(300, 6000);
