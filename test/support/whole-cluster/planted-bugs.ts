@@ -217,7 +217,7 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
   bug(
     "crash not reported",
     "a request that has crashed its leader is resent to the next one",
-    patch("apps/server/request/forwarding/serve-for-member", "forwarding.crashes.add(member);", ""),
+    patch("apps/server/request/forwarding/serve-for-member", "links.crashes.add(member);", ""),
   ),
   bug(
     "crashing work resumed",

@@ -91,6 +91,7 @@ export const ZLIB_MODULE = {
   ...{
     constants: zlib.constants,
     crc32: zlib.crc32,
+    crc32c: zlib.crc32c,
     deflateSync: zlib.deflateSync,
     gunzipSync: zlib.gunzipSync,
   },

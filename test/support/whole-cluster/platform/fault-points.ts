@@ -1,6 +1,6 @@
 // The methods of the server at which a story can make a thread crash. This file is part of the bundle
 // (program.ts), and wraps them there, so a real server has no trace of it.
-import { RequestHandler } from "#apps/server/request/request-handler.ts";
+import { LeaderRequests } from "#apps/server/request/leader-requests.ts";
 import { Pipeline } from "#core/pipeline/pipeline.ts";
 import { KeyRotation } from "#core/sealing/key-rotation.ts";
 import { TokenRevocation } from "#core/tokens/token-revocation.ts";
@@ -41,14 +41,17 @@ function stopBefore<Name extends string, Args extends unknown[]>(
   };
 }
 
-stopBefore(RequestHandler.prototype, "serveAsLeader", ({ path }) => simulated.stopsAt("handler", path));
+stopBefore(LeaderRequests.prototype, "serve", ({ path }) => simulated.stopsAt("handler", path));
 stopBefore(Pipeline.prototype, "readAsFollower", ({ path }) => simulated.stopsAt("standby read", path));
 stopBefore(KeyRotation.prototype, "check", () => simulated.stopsAt("periodic task", "key rotation"));
 stopBefore(TokenRevocation.prototype, "begin", (_, { metadata }) =>
   simulated.stopsAt("revocation", metadata?.fault),
 );
-stopBefore(ReplicatedNode.prototype, "submit", (_, proposals) =>
-  simulated.stopsAt("proposal", (proposals?.byteLength ?? 0) > 50_000 && "large"),
+stopBefore(
+  ReplicatedNode.prototype,
+  "submit",
+  (...[, proposals]: Parameters<ReplicatedNode<never>["submit"]>) =>
+    simulated.stopsAt("proposal", (proposals?.byteLength ?? 0) > 50_000 && "large"),
 );
 
 const { respond } = VaultApi.prototype;

@@ -187,9 +187,11 @@ export const LOGIN_STORIES: Readonly<Record<string, Story>> = {
     await use(actor, fact);
     await change(actor, put(group, { policies: ["user"], member_entity_ids: [id] }), [grant, true]);
     const withdrawal = actor.random.pick([
-      ...[put(group, { member_entity_ids: [] }), put(group, { policies: ["other"] }), remove(group)],
+      put(group, { member_entity_ids: [] }),
+      put(group, { policies: ["other"] }),
+      remove(group),
       put(`identity/entity/id/${id}`, { disabled: true }),
-    ] as [Call, ...Call[]]);
+    ] as const);
     await withdraw(actor, withdrawal, grant, fact);
   },
   async namespace(actor) {
