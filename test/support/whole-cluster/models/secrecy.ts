@@ -17,7 +17,8 @@ const CREDENTIAL_FIELDS = [
 ];
 /** Of initializations and rekeys, which are never audited. */
 const KEY_FIELDS = ["root_token", "keys", "keys_base64", "recovery_keys", "recovery_keys_base64"];
-const UNAUDITED = /^sys\/(health|seal|leader|init|unseal|rekey|generate-root)/;
+/** These need no token, or seal the node before it responds. */
+const UNAUDITED = /^sys\/(health|seal|leader|init|unseal|rekey|generate-root|.*snapshot-force)/;
 /** Identifies a request in the audit log. Its ID would not: an unwrapped response has that of the wrapping. */
 export const CORRELATION_HEADER = "x-correlation-id";
 
