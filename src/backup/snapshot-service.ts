@@ -2,7 +2,6 @@
 
 import { Readable } from "node:stream";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
-import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { RestoreOptions, SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership/restore-ticket.ts";
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
@@ -34,7 +33,6 @@ export interface SnapshotServiceOptions {
   readonly thread: CoreResources;
   readonly peers: { readonly state: LevelStore };
   readonly verifier: Pick<MemberVerifier, "forgeries" | "genuine">;
-  readonly membership: Pick<MembershipOperations, "ofOtherVersions">;
   readonly effectsOwner: () => EffectsOwner;
 }
 
@@ -184,20 +182,11 @@ export class SnapshotService implements SnapshotPort {
 
   /** The write that undoes a clock accident since the snapshot, if there was one. */
   #rewind(meta: string): Write[] {
-    const { thread, membership } = this.#options;
+    const { thread } = this.#options;
     const now = { logTimeMs: thread.logTimeMs(), offset: offsetNow(thread.status) };
     const time = rewound(now, clockOffsetOf(meta) ?? NO_OFFSET);
     if (time === undefined) return [];
     const seconds = Math.round((now.logTimeMs - time.logTimeMs) / 1000);
-    // A version before 0.6 would keep its time, and pass it on to the others.
-    const members = membership.ofOtherVersions().join(", ");
-    if (members !== "") {
-      thread.logger.warn(
-        "restored TTLs stay shortened by a clock error: run the same version on all members, and restore again",
-        { seconds, members },
-      );
-      return [];
-    }
     thread.logger.warn("the restore gives back the time that TTLs lost to a clock error", { seconds });
     return [{ key: REWOUND_TIME_KEY, value: encodeRewind(time) }];
   }

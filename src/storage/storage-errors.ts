@@ -1,14 +1,3 @@
-/** The data directory was written by a version before 0.1, which did not store members. */
-export class OutdatedDataError extends Error {
-  constructor(what: string) {
-    super(
-      `${what}: the data directory was written by a version before 0.1, which this version cannot open. ` +
-        "Start that version again (no data is lost) and copy the secrets to a new data directory",
-    );
-    this.name = "OutdatedDataError";
-  }
-}
-
 /** Advice for a cluster in which no node has an intact state. */
 export const WITHOUT_SOURCE =
   "restore a snapshot to a new cluster, or stop all nodes and run `coffer operator raft recover -allow-damaged`";

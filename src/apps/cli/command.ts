@@ -118,15 +118,12 @@ export interface CommandGroup {
   readonly description: string | readonly string[];
   readonly examples: readonly (readonly [purpose: string, line: string])[];
   readonly entries: Readonly<Record<string, Entry>>;
-  /** Former names of entries. They still work, but help does not list them. */
-  readonly aliases?: ReadonlyMap<string, string>;
   /** Subcommands of Vault's client that this one does not support yet. */
   readonly missing?: readonly string[];
 }
 
 /** `undefined` if the group has no such entry. */
-export function entryOf({ entries, aliases }: CommandGroup, given: string | undefined): Entry | undefined {
-  const word = aliases?.get(given ?? "") ?? given;
+export function entryOf({ entries }: CommandGroup, word: string | undefined): Entry | undefined {
   return word !== undefined && Object.hasOwn(entries, word) ? entries[word] : undefined;
 }
 

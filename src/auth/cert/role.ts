@@ -90,11 +90,6 @@ export interface Role extends RoleTokens {
 export const roleRecord = jsonRecord<Role>("cert-role", 4, {
   oldest: 1,
   defaults: { constraints: { allowed_organizations: [] }, ocsp: OCSP_DEFAULTS, ...NEW_ROLE_TOKENS },
-  // Earlier releases would ignore these constraints.
-  versionOf({ constraints, requiresCommonName }) {
-    if (requiresCommonName) return 4;
-    return constraints.allowed_organizations.length > 0 ? 3 : 2;
-  },
 });
 export const ROLES = "role/";
 

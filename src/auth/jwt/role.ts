@@ -156,7 +156,6 @@ export const roleRecord = shared(
     oldest: 1,
     // Roles of the first releases had no type.
     defaults: { ...NEW_ROLE, type: "jwt" },
-    versionOf: ({ requiresGroups }) => (requiresGroups ? 3 : 2),
   }),
 );
 const ROLES = "role/";

@@ -45,8 +45,6 @@ export interface Config {
 
 const configRecord = jsonRecord<Config>("ldap-config", 2, {
   oldest: 1,
-  // Earlier releases would give users new entities, without the restrictions of their own.
-  versionOf: ({ loginCompatibility }) => (loginCompatibility ? 2 : 1),
   defaults: { directory: DIRECTORY_DEFAULTS, token: DEFAULT_ROLE_TOKEN_SETTINGS, rotation: NO_ROTATION },
 });
 const CONFIG = "config";

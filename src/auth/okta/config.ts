@@ -59,7 +59,6 @@ const configSettings = settingsOf(fields);
 const configRecord = jsonRecord<Config>("okta-config", 2, {
   oldest: 1,
   defaults: { requiresMfaOnRenewal: false },
-  versionOf: ({ requiresMfaOnRenewal }) => (requiresMfaOnRenewal ? 2 : 1),
 });
 const KEY = "config";
 

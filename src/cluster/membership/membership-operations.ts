@@ -5,7 +5,6 @@ import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { COFFER_BUILD } from "#lib/base/version.ts";
 import { applyChange } from "#raft/core/confchange/changer.ts";
 import {
   type AutopilotChanges,
@@ -50,13 +49,6 @@ export class MembershipOperations {
     this.sites = new SiteOperations(options.cluster.consensus, options.thread);
     this.changes = new MembershipChanges(options.thread, options.cluster.consensus);
     this.#admission = new Admission({ ...options, changes: this.changes });
-  }
-
-  /** Names of the members that have reported another version than this node's. */
-  ofOtherVersions(): string[] {
-    return this.#options.cluster.members.members
-      .filter(({ version }) => version !== "" && version !== COFFER_BUILD)
-      .map(({ nodeId }) => nodeId);
   }
 
   get nodes(): ReadonlyMap<string, MemberView> {

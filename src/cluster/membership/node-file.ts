@@ -8,12 +8,11 @@ import type { KnownMembers, Lineage } from "#raft/grpc/peer-protocol.ts";
 import type { Disk } from "#storage/disk/disk.ts";
 import { jsonMembers } from "#storage/disk/json-members.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
-import { OutdatedDataError, REPLACE_DATA } from "#storage/storage-errors.ts";
+import { REPLACE_DATA } from "#storage/storage-errors.ts";
 
 const FORMAT = 2;
-/** Keeps versions that predate halts from starting a halted node. */
+/** Marks a halted node. */
 const FORMAT_WHILE_HALTED = 3;
-const FORMAT_WITHOUT_CLUSTER = 1;
 const NAME = "node.json";
 
 export type ClusterIds = Lineage;
@@ -138,7 +137,6 @@ function readRecord(disk: Disk, path: string): NodeRecord {
   const damaged = (): TypeError =>
     new TypeError(`${path} is damaged and has no valid node identity: ${REPLACE_DATA}`);
   if (typeof format !== "number") throw damaged();
-  if (format === FORMAT_WITHOUT_CLUSTER) throw new OutdatedDataError(`${path} names no cluster`);
   if (format !== FORMAT && format !== FORMAT_WHILE_HALTED) throw new UnknownFormatError(path, format);
   const { incarnation, nodeId } = record;
   if (!Number.isSafeInteger(incarnation) || incarnation <= 0 || typeof nodeId !== "string") throw damaged();

@@ -112,7 +112,13 @@ export class LineageChanges {
   /** Handles the epoch that a current or former member reports. Only an authentic one halts this node. */
   greeted({ clusterId, lineageId, replaced, proof, signature }: Lineage): void {
     const { cluster, threads } = this.#options;
-    const theirs = { clusterId, lineageId, replaced, proof, ...(signature && { signature }) };
+    const theirs = {
+      clusterId,
+      lineageId,
+      replaced,
+      ...(proof && { proof }),
+      ...(signature && { signature }),
+    };
     const own = cluster.lineage;
     if (own === undefined || !this.#heedsGreetings) return;
     const relation = relationOf(own, theirs);

@@ -17,7 +17,6 @@ export function rightsPatterns(paths: readonly AnyPath<unknown>[]): readonly str
     .map(({ pattern }) => pattern);
 }
 
-/** @param declared absent in a query from a node of version 0.1.0 */
 export function changesAccess(
   { path, mountPoint, mountType }: ActivityEvent,
   declared: AccessPaths = {},

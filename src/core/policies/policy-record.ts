@@ -21,7 +21,6 @@ export interface PolicyRecord {
 
 export const policyRecord = jsonRecord<PolicyRecord>("policy", 2, {
   oldest: 1,
-  versionOf: ({ matchesExactly }) => (matchesExactly ? 2 : 1),
 });
 
 /** Names may contain slashes. */

@@ -2,9 +2,7 @@
 // seal. The proof is to decrypt a secret that the cluster has encrypted with the seal.
 import type { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { openAsHolder } from "#seals/holder-secret.ts";
 import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
-import { withShamirSeal } from "#seals/shamir-seal.ts";
 import type { SealConfig } from "./seal-records.ts";
 
 /** Explains why a seal could not decrypt a blob. */
@@ -19,14 +17,8 @@ export function describeUnwrapFailure(outcome: Exclude<UnwrapOutcome, { kind: "u
   }
 }
 
-export interface SealedSecret {
-  /** Clusters of the first release send the wrapped root key itself. */
-  kind: "join-secret" | "root-key";
-  blob: Uint8Array;
-}
-
 /** Decrypts the secret, which the caller must wipe. @throws VaultError: the seal cannot be used now */
-type OpenSecret = (sealed: SealedSecret) => Promise<Secret>;
+type OpenSecret = (sealed: Uint8Array) => Promise<Secret>;
 
 export interface PendingJoin {
   config: SealConfig;
@@ -35,19 +27,9 @@ export interface PendingJoin {
 }
 
 /** @param seal the configured one, if it unseals automatically */
-export async function openBySeal(seal: Seal | undefined, { blob, kind }: SealedSecret): Promise<Secret> {
-  const outcome = await seal?.unwrap(blob, kind);
+export async function openBySeal(seal: Seal | undefined, sealed: Uint8Array): Promise<Secret> {
+  const outcome = await seal?.unwrap(sealed, "join-secret");
   if (outcome?.kind === "unwrapped") return outcome.secret;
   const reason = outcome ? describeUnwrapFailure(outcome) : "this node has no auto-unseal seal";
   throw new VaultError("upstream_failed", `the seal cannot decrypt the cluster's challenge: ${reason}`);
-}
-
-/** `undefined`: this is not the cluster's unseal key. */
-export async function openByUnsealKey(
-  unsealKey: Secret,
-  { blob, kind }: SealedSecret,
-): Promise<Secret | undefined> {
-  if (kind === "join-secret") return openAsHolder(unsealKey, blob);
-  const outcome = await withShamirSeal(unsealKey.reveal(), (seal) => seal.unwrap(blob, kind));
-  return outcome.kind === "unwrapped" ? outcome.secret : undefined;
 }

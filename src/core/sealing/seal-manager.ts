@@ -8,6 +8,7 @@ import { DamagedRecordError } from "#core/barrier/sealed-record.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
+import { openAsHolder } from "#seals/holder-secret.ts";
 import { decodeKeyBytes, decodeKeyText } from "#seals/key-text.ts";
 import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
 import { mayOpen } from "#seals/sealed-copies.ts";
@@ -15,13 +16,7 @@ import { joinShares, openShamirSeal, SHAMIR, shamirSealUnder } from "#seals/sham
 import { ShareProgress } from "#seals/shares.ts";
 import type { KvReader, StoredValue } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
-import {
-  describeUnwrapFailure,
-  openBySeal,
-  openByUnsealKey,
-  type PendingJoin,
-  type SealedSecret,
-} from "./pending-join.ts";
+import { describeUnwrapFailure, openBySeal, type PendingJoin } from "./pending-join.ts";
 import { readKeyringBytes, withStoredKeyring } from "./private-barrier.ts";
 import type { SealMigration } from "./seal-migration.ts";
 import {
@@ -121,7 +116,7 @@ export class SealManager {
   }
 
   /** Decrypts with the configured seal. The caller must wipe the secret. @throws VaultError */
-  openJoinSecret(sealed: SealedSecret): Promise<Secret> {
+  openJoinSecret(sealed: Uint8Array): Promise<Secret> {
     return openBySeal(this.#options.seal, sealed);
   }
 
@@ -225,7 +220,7 @@ export class SealManager {
     if (!(key instanceof Secret)) throw this.#invalidKey(key.reason);
     try {
       await join.complete(async (sealed) => {
-        const secret = await openByUnsealKey(key, sealed);
+        const secret = openAsHolder(key, sealed);
         if (secret) return secret;
         throw this.#invalidKey("the keys cannot decrypt the cluster's challenge");
       });

@@ -76,8 +76,6 @@ export interface TokenEntry {
 
 export const tokenRecord = jsonRecord<TokenEntry>("token", 2, {
   oldest: 1,
-  // Version 0.1.0 would ignore these limits.
-  versionOf: ({ identityLimit, restrictedBy }) => (identityLimit || restrictedBy ? 2 : 1),
 });
 
 /** One key space for all namespaces, since a child token may be in another namespace than its parent. */

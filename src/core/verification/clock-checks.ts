@@ -28,7 +28,7 @@ export function ofClockOffset(reports: readonly NodeReport[]): readonly Check[] 
   const advice =
     offsetMs > 0
       ? "TTLs allow for it. Check that the clocks are right now."
-      : "It is catching up. Until then, a restore in a new cluster, or a full restart with version 0.4, shortens TTLs by that much.";
+      : "It is catching up. Until then, a restore in a new cluster shortens TTLs by that much.";
   return [{ name: "clocks", status: "warn", message, advice }];
 }
 

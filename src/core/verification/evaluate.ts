@@ -1,7 +1,6 @@
 // Turns the nodes' reports into findings and advice.
 
 import type { Check, CheckStatus } from "#lib/base/check.ts";
-import { isOutsideKeyring } from "#storage/key-areas.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import { ofClockOffset, ofClocks } from "./clock-checks.ts";
 import { type ConditionCheck, checkOf } from "./condition-checks.ts";
@@ -73,22 +72,13 @@ export function recommendations(verification: Verification, facts: ClusterFacts)
 }
 
 function reportsOfMembers({ reports }: Verification, { members }: ClusterFacts): Reports {
-  return Object.entries(reports)
-    .filter(([node]) => members.has(node))
-    .map(([node, report]) => [node, withoutFalseDamage(report)]);
+  return Object.entries(reports).filter(([node]) => members.has(node));
 }
 
 function ofRecoveryKeys({ lacksRecoveryKeys }: ClusterFacts): readonly Check[] {
   if (!lacksRecoveryKeys) return [];
   const message = "there are no recovery keys, so losing the administrator login would be permanent";
   return [found("warn", "seal", message, "Create them: coffer operator rekey -target=recovery -init")];
-}
-
-/** Version 0.1.0 tries to decrypt the site keys with the keyring, which does not encrypt them. */
-function withoutFalseDamage(report: NodeReport): NodeReport {
-  if (report.version !== "0.1.0" || !report.isWhole) return report;
-  const isSiteKey = (key: string): boolean => key.startsWith("site/") && isOutsideKeyring(key);
-  return { ...report, damaged: report.damaged.filter((key) => !isSiteKey(key)) };
 }
 
 function found(status: CheckStatus, name: string, message: string, advice: string): Check {

@@ -85,7 +85,6 @@ export const storedRoles = new StoredFolder(
   jsonRecord<RoleRecord>("azure-role", 2, {
     defaults: roleSettings.first,
     oldest: 1,
-    versionOf: ({ explicitMaxTtlSeconds }) => (explicitMaxTtlSeconds > 0 ? 2 : 1),
   }),
 );
 export const rolePaths = defineRoles<AzureMount>()({

@@ -6,7 +6,6 @@ import { approvalPaths } from "./approvals/approval-paths.ts";
 import type { BrokerMount } from "./broker-mount.ts";
 import { certificatePaths } from "./proxy/certificate-paths.ts";
 import { programPaths } from "./proxy/program-paths.ts";
-import { reportPaths } from "./proxy/report-paths.ts";
 import { servicePaths } from "./services/service-paths.ts";
 import { findLeased, LEASED_FOLDER } from "./use/leased-credential.ts";
 import { usePaths } from "./use/use-paths.ts";
@@ -38,7 +37,7 @@ export const brokerEngine = defineEngine<BrokerMount>({
     ...usePaths,
     ...programPaths,
     ...certificatePaths,
-    ...reportPaths,
+
     ...approvalPaths,
     ...servicePaths,
   ],

@@ -27,3 +27,11 @@ export function versionLine(program: string, commit = COFFER_COMMIT): string {
 /** Version and commit as one semantic version, which members report to each other. */
 export const COFFER_BUILD =
   COFFER_COMMIT === "unknown" ? COFFER_VERSION : `${COFFER_VERSION}+${COFFER_COMMIT}`;
+
+const TOO_OLD = /^0\.[0-6]\./;
+
+/** @returns why this version does not run beside a member of that one, if so */
+export function whyTooOld(version = ""): string | undefined {
+  if (!TOO_OLD.test(version)) return undefined;
+  return `version ${COFFER_VERSION} runs only beside 0.7 or later, not ${version}: upgrade the cluster to 0.7 first, or stop all nodes and upgrade them together`;
+}

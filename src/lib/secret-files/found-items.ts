@@ -2,9 +2,8 @@
 // module decides which of them can be displayed.
 import { isSecretLabel } from "./columns.ts";
 import { ConcealedValues, isDistinctive } from "./concealed-values.ts";
-import { formerPathsOf } from "./former-paths.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
-import type { FormerPath, FoundSecret, LeftOut, SecretFile } from "./secret-file.ts";
+import type { FoundSecret, LeftOut, SecretFile } from "./secret-file.ts";
 
 export interface Item {
   /** Names may contain slashes, which stand for folders within folders. */
@@ -12,8 +11,6 @@ export interface Item {
   /** The folder as the file has it, if the reader has changed it. */
   readonly originalFolder?: string;
   readonly title: string;
-  /** The text from which 0.1.0 made the path, if that was not the folder and title. */
-  readonly former?: string | undefined;
   /** Values by name. What is empty is left out. */
   readonly values: readonly (readonly [name: string, value: unknown])[];
   /** Whether some of the values may be lines of one value. */
@@ -31,9 +28,6 @@ interface Candidate extends FoundSecret, Pick<Item, "isSplit" | "isArchived"> {
   /** The path as the file has it. */
   readonly original: string;
   readonly user: string;
-  readonly item?: Item;
-  /** Whether its path omits nothing of the folder and title but the scheme of a URL. */
-  readonly isPlain?: boolean;
 }
 
 /** Whether a name must not be displayed. */
@@ -79,7 +73,6 @@ export class FoundItems {
       format: this.#format,
       secrets: named.map(({ path, data }) => ({ path, data })),
       leftOut: this.#leftOut,
-      formerPaths: changedPaths(items, named),
       splitPaths: named.filter(({ isSplit }) => isSplit).map(({ path }) => path),
       archivedPaths: named.filter(({ isArchived }) => isArchived).map(({ path }) => path),
     };
@@ -121,13 +114,6 @@ export class FoundItems {
     const stored = omitted.length > 0 ? valuesByName([...Object.entries(data), ...omitted]) : data;
     const path = `${shownFolder.replaceAll("\\", "/")}/${name}`;
     const original = originalPath(item);
-    const isPlain = [
-      shown !== "",
-      shown === title.replace(ORIGIN, "$1"),
-      shownFolder === folder,
-      user === username,
-      !item.former,
-    ].every(Boolean);
     this.#addCandidate({
       path,
       data: stored,
@@ -135,8 +121,6 @@ export class FoundItems {
       user: segment(user),
       isSplit,
       isArchived,
-      item,
-      isPlain,
     });
   }
 
@@ -152,19 +136,6 @@ export class FoundItems {
     for (const name of names) this.#nameCharacters += name.length;
     checkLimit(this.#nameCharacters, LIMITS.names);
   }
-}
-
-/** A former path that is now the path of another secret belongs to that one. */
-function changedPaths(items: readonly Item[], named: readonly Candidate[]): Map<string, FormerPath> {
-  const imported = new Set(named.map(({ item }) => item));
-  const formerPaths = formerPathsOf(items.filter((item) => imported.has(item)));
-  const taken = new Set(named.map(({ path }) => path));
-  const changed = new Map<string, FormerPath>();
-  for (const { path, item, isPlain } of named) {
-    const former = item && formerPaths.get(item);
-    if (former && !taken.has(former)) changed.set(path, { path: former, isSensitive: !isPlain });
-  }
-  return changed;
 }
 
 /** Some readers pass the folder with its final slash. */

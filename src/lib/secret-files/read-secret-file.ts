@@ -6,7 +6,6 @@ import { decodeText, placeOfFault, withLineFeeds } from "#lib/base/text-file.ts"
 import { isBitwarden, readBitwarden } from "./bitwarden.ts";
 import { ASSIGNMENT, COMMENT_OR_EMPTY, isBase64, scanEnv } from "./env-file.ts";
 import { ENV_NAME, JSON_NAME, linesUnlikeEnv, PROPERTIES_NAME, TABLE_NAME, YAML_NAME } from "./file-names.ts";
-import { withFormerTitle } from "./former-paths.ts";
 import { FoundItems } from "./found-items.ts";
 import { lineOfDuplicateKey, parseJson, withoutComments } from "./json-file.ts";
 import { isRecord, type Json } from "./json-parts.ts";
@@ -56,7 +55,7 @@ export async function readSecretFile(given: Given): Promise<SecretFile> {
   // Text of any kind, in which no line is a setting.
   if (secrets.length === 0 && leftOut.every(({ why }) => why === "no name and value"))
     throw new UnreadableFile("unknown");
-  return withFormerTitle(found, given.name, titleOf(given.name));
+  return found;
 }
 
 async function read(given: Given): Promise<SecretFile> {

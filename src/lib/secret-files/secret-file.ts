@@ -5,8 +5,6 @@ export interface SecretFile {
   readonly leftOut: readonly LeftOut[];
   /** Lines that are imported, but may not mean what their author intended. */
   readonly warnings?: readonly Warning[];
-  /** By current path, where the two differ. */
-  readonly formerPaths: ReadonlyMap<string, FormerPath>;
   /** Paths of secrets whose custom fields were split at line breaks, although they may be one value. */
   readonly splitPaths: readonly string[];
   /** Paths of secrets that are archived in the password manager, and may be outdated. */
@@ -17,13 +15,6 @@ export interface FoundSecret {
   /** Folders and name, with slashes between them. No two secrets of a file have the same. */
   readonly path: string;
   readonly data: Readonly<Record<string, unknown>>;
-}
-
-/** The path that 0.1.0 gave a secret, where applications may still read it. */
-export interface FormerPath {
-  readonly path: string;
-  /** It may contain a password, so it is not displayed, and is requested only if it is known to exist. */
-  readonly isSensitive: boolean;
 }
 
 export const WARNINGS = {

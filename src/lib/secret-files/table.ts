@@ -130,7 +130,6 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     if (at === customAt) return [];
     return [[role ?? header[at] ?? "", value]];
   };
-  const firstTitleAt = roles.indexOf("title");
   const isKeePass = product?.name === "KeePassXC";
   const archivedAt = product?.archived === undefined ? -1 : names.indexOf(product.archived);
   for (const { cells } of rows) {
@@ -144,11 +143,7 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     const values = [...cells.flatMap(pairsOf), ...custom];
     const isDeleted = isKeePass && RECYCLE_BIN.test(group);
     const isArchived = !/^(?:false)?$/i.test(cells[archivedAt] ?? "");
-    const former =
-      firstTitleAt === columnOf.get("title") || firstTitleAt < 0
-        ? undefined
-        : `${folder}/${cells[firstTitleAt]?.replaceAll("/", "-")}`;
-    found.add({ folder, title, former, values, isDeleted, isArchived, isSplit: custom.length > 1 });
+    found.add({ folder, title, values, isDeleted, isArchived, isSplit: custom.length > 1 });
   }
 }
 
@@ -179,13 +174,11 @@ function addRecords(found: FoundItems, { header = [], rows }: Table, title: stri
   const isKey = /(?:key|secret|value)$/.test(normalized(header[0] ?? ""));
   for (const { cells } of rows) {
     const values = cells.map((value, at): Pair => [header[at] ?? `column ${at + 1}`, value]);
-    const former = header.length > 2 ? cells[0] : undefined;
     found.add({
       folder: "",
       title: cells[nameAt] || title,
       values,
       concealed: isKey ? [cells[0]] : [],
-      former,
     });
   }
 }
@@ -202,6 +195,6 @@ function addNamedRows(found: FoundItems, { header, rows }: Table): void {
         isSecretLabel(label) && value.includes("/") && containsText(path.slice(0, LIMITS.path.max), value),
     );
     const at = hasPassword ? 0 : beforeUrl.lastIndexOf("/") + 1;
-    found.add({ folder: path.slice(0, at), title: path.slice(at), values: pairs, former: path });
+    found.add({ folder: path.slice(0, at), title: path.slice(at), values: pairs });
   }
 }

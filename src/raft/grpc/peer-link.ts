@@ -1,8 +1,10 @@
 // One stream to one peer over a dedicated connection, kept up while the peer is a member: dials, sends the
 // greeting and then messages, pings, and redials when the connection breaks.
+
 import type { Duplex } from "node:stream";
 import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Clock } from "#lib/base/clock.ts";
+import { whyTooOld } from "#lib/base/version.ts";
 import { alignedInterval } from "./aligned-interval.ts";
 import { decodeResponse, encodeFacts, encodeGreeting } from "./codec/frame-codec.ts";
 import { LANE_PATHS, type Lane } from "./lanes.ts";
@@ -209,13 +211,18 @@ export class PeerLink {
 
   #open(socket: Duplex): void {
     const { limits, clock, hello, facts, lane } = this.#options;
-    let failure: { kind: LinkFailure; reason: string } = { kind: "broken", reason: "the connection broke" };
+    let failure: Failure | undefined;
+    const end = (why: Failure): void => {
+      failure ??= why;
+      session.destroy();
+    };
     const session = new GrpcSession({
       socket,
       maxMessageBytes: limits.frameBytes,
       onClose: () => {
         stopPings();
-        if (this.#forget(connection)) this.#failed(failure.kind, failure.reason);
+        if (this.#forget(connection))
+          this.#failed(failure?.kind ?? "broken", failure?.reason ?? "the connection broke");
       },
     });
     const connection: Connection = {
@@ -239,18 +246,23 @@ export class PeerLink {
       return;
     }
     connection.call = session.call(LANE_PATHS[lane], {
-      onMessage: (message) => this.#agreed(connection, greeting, message),
-      onEnd: (status) => {
-        failure = describe(status);
-        session.destroy();
+      onMessage: (message) => {
+        const response = decodeResponse(message);
+        const reason = whyTooOld(response.facts?.version);
+        if (reason === undefined) this.#agreed(connection, greeting, response);
+        else end({ kind: "broken", reason });
       },
+      onEnd: (status) => end(describe(status)),
     });
     connection.call.send(encodeGreeting(greeting, facts()));
   }
 
-  #agreed(connection: Connection, greeting: Greeting, message: Uint8Array): void {
+  #agreed(
+    connection: Connection,
+    greeting: Greeting,
+    { hello, facts }: ReturnType<typeof decodeResponse>,
+  ): void {
     const { events, lane, clock } = this.#options;
-    const { hello, facts } = decodeResponse(message);
     const isPeer =
       hello?.from === greeting.to &&
       hello.to === greeting.from &&
@@ -326,7 +338,12 @@ export class PeerLink {
   }
 }
 
-function describe({ code, message }: GrpcStatus): { kind: LinkFailure; reason: string } {
+interface Failure {
+  readonly kind: LinkFailure;
+  readonly reason: string;
+}
+
+function describe({ code, message }: GrpcStatus): Failure {
   if (code === GRPC_UNIMPLEMENTED) return { kind: "not-admitted", reason: "it has no such service for us" };
   if (code === GRPC_ALREADY_EXISTS) return { kind: "duplicate", reason: message };
   return { kind: "broken", reason: message === "" ? `the stream ended with status ${code}` : message };

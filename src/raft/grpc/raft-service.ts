@@ -1,6 +1,8 @@
 // The gRPC service that receives peers' streams. A stream starts with a greeting, and is closed if that does
 // not match the connection's certificate or this cluster.
+
 import { type Server, type ServerDuplexStream, type ServiceDefinition, status } from "@grpc/grpc-js";
+import { whyTooOld } from "#lib/base/version.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
 import { byteMethod, rejectCall } from "./byte-methods.ts";
 import { callerOf } from "./caller.ts";
@@ -106,7 +108,10 @@ export class RaftService {
   #agree(peer: number, stream: PeerStream, { hello, facts }: ReceivedFrame): boolean {
     if (hello !== undefined) this.#options.greeted(peer, hello);
     const own = this.#options.helloTo(peer);
-    const fault = own === undefined ? "this node is in no cluster" : disagreement(own, hello);
+    const fault =
+      own === undefined
+        ? "this node is in no cluster"
+        : (disagreement(own, hello) ?? whyTooOld(facts?.version));
     if (fault !== undefined || own === undefined) {
       rejectCall(stream, status.FAILED_PRECONDITION, fault ?? "");
       return false;

@@ -58,11 +58,9 @@ function keyOf({ sealed_secret: sealed }: Challenge): Uint8Array {
   return joinKey(secret.reveal());
 }
 
-test("a challenge gives the sealed root key to nobody, and a node that asks for one as before is told to be upgraded", async () => {
+test("a challenge gives the sealed root key to nobody", async () => {
   const given = await challenge();
   assert.deepEqual(Object.keys(given).sort(), ["challenge", "seal_config", "sealed_secret"]);
-  const rejected = await server.anybody.put(`${BOOTSTRAP}/challenge`, { server_id: "old" });
-  assertRejected(rejected, 400, /^certificate_sha256: .*older version: install this cluster's version there/);
 });
 
 test("R20: a wrong response, a made-up challenge and a name without end are rejected", async () => {

@@ -81,7 +81,7 @@ test("once the mount and its role are there, all nodes show certificates of the 
     const end = /listener_certificate_end_time_seconds\{.*\} ([\d.e+]+)/.exec(metrics)?.[1] ?? "";
     assert.ok(Math.abs(Number(end) - Date.now() / 1000) < 60, `the metric says ${end}`);
   }
-  const ending = (await client.list("/v1/pki/certs/ending")).expect(200).json.data;
+  const ending = (await client.list("/v1/pki/certs/expiring")).expect(200).json.data;
   const got = Object.values<{ common_name: string; requested_by: string }>(ending.key_info);
   assert.deepEqual(
     new Set(got.map(({ common_name: name, requested_by: by }) => `${name} ${by}`)),

@@ -58,7 +58,7 @@ describe("a program uses a secret that it never sees", () => {
   ): Promise<readonly [number, string]> {
     const response = join(server.process.folder, "answer");
     const curl = `env > ${response}.env; curl -sS -H "Authorization: Bearer $GITHUB_TOKEN" https://api.github.com/ > ${response}; exit 7`;
-    const words = ["broker", "run", `-further-ca-cert=${authorities}`, ...options, "--", "sh", "-c", curl];
+    const words = ["broker", "run", `-extra-ca-cert=${authorities}`, ...options, "--", "sh", "-c", curl];
     const { code, stderr } = await runCommand(words, { environment: { ...environment, ...variables } });
     assert.equal(stderr, "");
     const held = readFileSync(`${response}.env`, "utf8");

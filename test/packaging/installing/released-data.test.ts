@@ -27,6 +27,9 @@ const OUTAGE_MS = 3_600_000;
 /** Stored defaults that were unsafe. Each has an upgrade step. */
 const INTENDED = new Set(['GET pki/roles/web.answer.data.not_before_bound: was "permit", is "duration"']);
 
+/** Each has an upgrade step. */
+const REMOVED_ROUTES = ["/pki/certs/ending", "/broker/proxy/uses", "/broker/proxy/uses/{}"];
+
 const skip = missingClocks();
 const releases = globSync("*/answers.json", { cwd: RECORDINGS }).map(dirname);
 assert.ok(releases.length > 0, `${RECORDINGS} has no recordings`);
@@ -69,6 +72,7 @@ test("the routes and fields of the newest release still exist", async () => {
 
   const document = (await root.get("/v1/sys/internal/specs/openapi")).expect(200).json;
   const released = JSON.parse(readFileSync(join(RECORDINGS, "api.json"), "utf8")) as Api;
+  for (const route of REMOVED_ROUTES) delete released[route];
   assert.deepEqual(removedFrom(released, document), []);
 });
 

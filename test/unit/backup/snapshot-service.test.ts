@@ -17,7 +17,6 @@ import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
 const barrier = { isSealed: false, withRootKey: () => false };
 const peers = { state: { directory: tmpdir() } } as never;
-const UPGRADED = { ofOtherVersions: () => [] };
 const TIME = { status: { get: () => 0 }, logTimeMs: () => 0 };
 const FORCED = { isForced: true, authorizeAgain: () => {} };
 
@@ -35,7 +34,6 @@ test("a restore succeeds if the leader changes after the data was replaced", asy
     effectsOwner: () => ({ originalDataId: () => undefined }) as never,
     peers,
     verifier: { forgeries: 0, genuine: [] },
-    membership: UPGRADED,
   });
   await snapshots.restore(inChunks(validArchive), FORCED);
   assert.deepEqual([putInPlace.mock.callCount(), run.mock.callCount()], [1, 1]);
@@ -56,7 +54,6 @@ test("a restore discards its data if the caller loses access while it is replica
     effectsOwner: () => ({}) as never,
     peers,
     verifier: { forgeries: 0, genuine: [] },
-    membership: UPGRADED,
   });
   const authorizeAgain = (): never => {
     throw new VaultError("permission_denied", "permission denied");
@@ -73,7 +70,6 @@ function aService(thread: object, noteRestore = (): void => {}): SnapshotService
     effectsOwner: () => ({ originalDataId: () => "data", noteRestore }) as never,
     peers,
     verifier: { forgeries: 0, genuine: [] },
-    membership: UPGRADED,
   });
 }
 
@@ -126,38 +122,33 @@ for (const hasOwnKey of [true, false])
     assert.deepEqual(putInPlace.mock.calls[0]?.arguments[2], expected);
   });
 
-for (const [others, logTimes] of [
-  [[], [1000]],
-  [["node2"], []],
-] as const)
-  test(`a restore undoes a clock accident unless members run another version: [${others}]`, async (t) => {
-    const putInPlace = t.mock.fn(async (_others: string, _checks: unknown, _writes: readonly Write[]) => {});
-    t.mock.method(ArchiveStaging, "begin", async () => ({
-      add: async () => {},
-      flush: async () => {},
-      putInPlace,
-    }));
-    const cells: Record<string, number> = { clockOffsetMs: 60_000, skippedMs: 60_000, doubtfulMs: 60_000 };
-    const thread = {
-      status: { get: (cell: string) => cells[cell] ?? 0 },
-      logTimeMs: () => 61_000,
-      barrier: { isSealed: true, withRootKey: () => false },
-      logger: { warn: () => {} },
-    };
-    await new SnapshotService({
-      data: { dataDirectory: tmpdir() } as never,
-      thread: thread as never,
-      effectsOwner: () => ({}) as never,
-      peers,
-      verifier: { forgeries: 0, genuine: [] },
-      membership: { ...UPGRADED, ofOtherVersions: () => [...others] },
-    }).restore(inChunks(validArchive), FORCED);
-    const writes = putInPlace.mock.calls[0]?.arguments[2];
-    assert.deepEqual(
-      writes?.map(({ value }) => value && JSON.parse(utf8Text(value)).logTimeMs),
-      logTimes,
-    );
-  });
+test("a restore undoes a clock accident", async (t) => {
+  const putInPlace = t.mock.fn(async (_others: string, _checks: unknown, _writes: readonly Write[]) => {});
+  t.mock.method(ArchiveStaging, "begin", async () => ({
+    add: async () => {},
+    flush: async () => {},
+    putInPlace,
+  }));
+  const cells: Record<string, number> = { clockOffsetMs: 60_000, skippedMs: 60_000, doubtfulMs: 60_000 };
+  const thread = {
+    status: { get: (cell: string) => cells[cell] ?? 0 },
+    logTimeMs: () => 61_000,
+    barrier: { isSealed: true, withRootKey: () => false },
+    logger: { warn: () => {} },
+  };
+  await new SnapshotService({
+    data: { dataDirectory: tmpdir() } as never,
+    thread: thread as never,
+    effectsOwner: () => ({}) as never,
+    peers,
+    verifier: { forgeries: 0, genuine: [] },
+  }).restore(inChunks(validArchive), FORCED);
+  const writes = putInPlace.mock.calls[0]?.arguments[2];
+  assert.deepEqual(
+    writes?.map(({ value }) => value && JSON.parse(utf8Text(value)).logTimeMs),
+    [1000],
+  );
+});
 
 test("downloads that stall give up their slots", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });

@@ -2,7 +2,7 @@
 // counts as a read of every secret in its folder.
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { objectOf, textsOf } from "#lib/client/json-text.ts";
-import { dataOf, type Request, type Requester } from "../requester.ts";
+import { dataOf, type Requester } from "../requester.ts";
 import { inBatches } from "./in-batches.ts";
 import {
   type Effect,
@@ -26,19 +26,10 @@ export class DeleteLoad implements Load {
   readonly #deletable: number[] = [];
   /** Where each delete was acknowledged. */
   readonly #deleted = new Map<number, string>();
-  /** These stay in lists, whether or not they can be read. */
-  readonly #destroyed = new Set<number>();
-  #method: "delete" | "destroy" = "delete";
   #created = 0;
 
   constructor(context: LoadContext) {
     this.#context = context;
-  }
-
-  /** The policy that 0.2.0 prints for scratch mounts lacks `delete`, but allows destroying a version. */
-  async prepare(requester: Requester): Promise<void> {
-    const { status } = await requester.require(this.#deletionOf(0), 403, 404);
-    if (status === 403) this.#method = "destroy";
   }
 
   next(_client: number, random: SeededRandom): Step {
@@ -83,11 +74,10 @@ export class DeleteLoad implements Load {
 
   #delete(secret: number): Step {
     const intendedEffect = writeOf(secret, 0);
-    if (this.#method === "destroy") this.#destroyed.add(secret);
     return {
-      name: `kv ${this.#method}`,
+      name: "kv delete",
       check: "deletion",
-      request: this.#deletionOf(secret),
+      request: { method: "DELETE", path: this.#pathOf("metadata", secret) },
       intendedEffect,
       settle: (result, place) => {
         expectStatus(result, 200, 204);
@@ -95,11 +85,6 @@ export class DeleteLoad implements Load {
         return intendedEffect;
       },
     };
-  }
-
-  #deletionOf(secret: number): Request {
-    if (this.#method === "delete") return { method: "DELETE", path: this.#pathOf("metadata", secret) };
-    return { method: "POST", path: this.#pathOf("destroy", secret), json: { versions: [1] } };
   }
 
   #read(secret: number): Step {
@@ -133,9 +118,7 @@ export class DeleteLoad implements Load {
       },
       listed: (result) => {
         const names = textsOf(dataOf(result).keys);
-        return secrets
-          .filter((one) => !this.#destroyed.has(one))
-          .map((one) => readOf(keyOf(one), names.includes(String(one)) ? one : 0));
+        return secrets.map((one) => readOf(keyOf(one), names.includes(String(one)) ? one : 0));
       },
     };
   }

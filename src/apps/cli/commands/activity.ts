@@ -9,7 +9,7 @@ import { plainText } from "../output/text.ts";
 
 const DEFAULT_LIMIT = 50;
 
-/** Translated here, so that the standard names also work against older servers. */
+/** The kinds that the API names differently. */
 const API_KINDS = new Map([
   ["denied", "refused"],
   ["permissions", "rights"],
@@ -20,8 +20,7 @@ const KINDS = ["read", "write", "delete", "login", "denied", "secrets", "permiss
 /** The server's error would list the API names. */
 function apiKindOf(given: string): string {
   const kind = given.trim();
-  if (!["", ...KINDS, ...API_KINDS.values()].includes(kind))
-    throw new CliError(`-kind must be one of ${KINDS.join(", ")}`);
+  if (!["", ...KINDS].includes(kind)) throw new CliError(`-kind must be one of ${KINDS.join(", ")}`);
   return API_KINDS.get(kind) ?? given;
 }
 
@@ -38,9 +37,7 @@ export const activity = defineCommand({
     ["Show who changed policies, groups or roles:", "activity -kind=permissions"],
   ],
   flags: {
-    user: textFlag("Show only requests by this user or application: a name, entity ID or token accessor.", {
-      aliases: ["person"],
-    }),
+    user: textFlag("Show only requests by this user or application: a name, entity ID or token accessor."),
     kind: textFlag(`Comma-separated kinds of request to show: ${KINDS.join(", ")}.`),
     since: textFlag("Start of the time range: a timestamp, or a duration before now such as 24h."),
     before: textFlag("End of the time range."),

@@ -15,7 +15,6 @@ const CREDENTIALS_ADVICE =
 export function checkIdentityFiles(dataDirectory: string, logger: Logger): void {
   const [record, credentials] = [join(dataDirectory, "node.json"), join(dataDirectory, "node.pem")];
   if (!existsSync(record)) {
-    // Data from before version 0.1 has neither file, and recovery gives its own advice for it.
     if (
       existsSync(credentials) &&
       hasData(join(dataDirectory, "log")) &&

@@ -166,7 +166,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
 
   const plugins = new PluginLink(data);
   const effectsOwner = (): EffectsOwner => parts.effectServices.effectsOwner;
-  const snapshots = new SnapshotService({ data, thread, peers, verifier, membership, effectsOwner });
+  const snapshots = new SnapshotService({ data, thread, peers, verifier, effectsOwner });
   const ofCluster = { node, members, membership, failover, conditions, calls };
   const own = { ...ofCluster, thread, audit, auditRules, activity, telemetry, lastUses, plugins };
   const { parts, loaded, places } = withArchives(data, { snapshots, peers }, { data, ...own });

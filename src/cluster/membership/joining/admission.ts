@@ -208,10 +208,8 @@ function joinRequestOf(answer: JoinResponse): JoinRequest {
 }
 
 function requirePin(pin: string): void {
-  if (isPin(pin)) return;
-  const advice = "a node that sends none is of an older version: install this cluster's version there";
-  const expected = "certificate_sha256: expected 64 hexadecimal digits";
-  throw new VaultError("invalid_request", pin === "" ? `${expected} (${advice})` : expected);
+  if (!isPin(pin))
+    throw new VaultError("invalid_request", "certificate_sha256: expected 64 hexadecimal digits");
 }
 
 function peerBody({ incarnation, nodeId, clusterAddr, forwardingAddr, pins }: MemberView) {

@@ -6,19 +6,12 @@ import type { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
-import {
-  isSealedNode,
-  JOIN_TIMEOUT_MS,
-  type JoinChallenge,
-  JoinClient,
-  reasonOf,
-  type SealedSecret,
-} from "./join-client.ts";
+import { isSealedNode, JOIN_TIMEOUT_MS, type JoinChallenge, JoinClient, reasonOf } from "./join-client.ts";
 import type { Acceptance, JoinRequest } from "./join-protocol.ts";
 import type { AutoJoin, JoiningPort, JoinTarget } from "./join-target.ts";
 
 /** Opens what the cluster's seal has wrapped; the caller wipes the secret. @throws VaultError */
-export type OpenSecret = (sealed: SealedSecret) => Promise<Secret>;
+export type OpenSecret = (sealed: Uint8Array) => Promise<Secret>;
 
 interface JoinSeal {
   /** The node waits for unseal keys to join with, or for the state of the cluster that admitted it. */
@@ -279,10 +272,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
       // The state may arrive during a repeated attempt. A late acceptance would erase the node's history of
       // failovers, or move its data to another primary's lineage.
       if (isInitialized()) return;
-      const acceptance = await client.answer(challenge, request, {
-        secret: secret.reveal(),
-        kind: sealed.kind,
-      });
+      const acceptance = await client.answer(challenge, request, secret.reveal());
       if (isInitialized()) return;
       await accepted(acceptance);
     } finally {

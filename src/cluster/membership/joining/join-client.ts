@@ -1,33 +1,22 @@
 // The joining node's client for a member's API.
+
 import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
+import { whyTooOld } from "#lib/base/version.ts";
 import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
-import {
-  type Acceptance,
-  type JoinRequest,
-  type JoinSecretKind,
-  joinKey,
-  proveAcceptance,
-  proveJoin,
-} from "./join-protocol.ts";
+import { type Acceptance, type JoinRequest, joinKey, proveAcceptance, proveJoin } from "./join-protocol.ts";
 import type { JoinTarget, NodeContact, SelfInitVote } from "./join-target.ts";
-
-/** A secret that only the cluster's seal can unwrap. */
-export interface SealedSecret {
-  readonly kind: JoinSecretKind;
-  readonly blob: Uint8Array;
-}
 
 export interface JoinChallenge {
   readonly challenge: string;
   readonly sealType: string;
   readonly shares: number;
   readonly threshold: number;
-  /** The response must prove knowledge of this secret. */
-  readonly sealed: SealedSecret;
+  /** A secret that only the cluster's seal can unwrap. The response must prove knowledge of it. */
+  readonly sealed: Uint8Array;
 }
 
 export const JOIN_TIMEOUT_MS = 10_000;
@@ -65,7 +54,7 @@ export class JoinClient implements Disposable {
     };
   }
 
-  /** @throws ApiError, TransportError; TypeError when the response is malformed */
+  /** @throws ApiError, TransportError; TypeError when the response is malformed, or the cluster too old */
   async challenge(
     { nodeId, pins }: Pick<JoinRequest, "nodeId" | "pins">,
     maxTries = MAX_TRIES,
@@ -76,8 +65,10 @@ export class JoinClient implements Disposable {
       maxTries,
     );
     const { challenge, seal_config: config } = data;
-    const sealed = sealedSecretOf(data);
-    if (typeof challenge !== "string" || !isJsonObject(config) || !sealed) throw noResponse(CHALLENGE);
+    await this.#requireRecentVersion();
+    const sealed = decodeBase64(String(data.sealed_secret ?? ""));
+    if (typeof challenge !== "string" || !isJsonObject(config) || !sealed?.length)
+      throw noResponse(CHALLENGE);
     return {
       challenge,
       sealed,
@@ -89,15 +80,11 @@ export class JoinClient implements Disposable {
 
   /**
    * Proves knowledge of the secret, and checks the cluster's proof of the same.
-   * @param known the opened secret of the challenge
+   * @param secret the opened secret of the challenge
    * @throws ApiError, TransportError; TypeError when the cluster's proof is missing or wrong
    */
-  async answer(
-    challenge: string,
-    request: JoinRequest,
-    known: { readonly secret: Uint8Array; readonly kind: JoinSecretKind },
-  ): Promise<Acceptance> {
-    const key = joinKey(known.secret, known.kind);
+  async answer(challenge: string, request: JoinRequest, secret: Uint8Array): Promise<Acceptance> {
+    const key = joinKey(secret);
     try {
       const data = await this.#ask(RESPONSE, {
         server_id: request.nodeId,
@@ -126,6 +113,13 @@ export class JoinClient implements Disposable {
     this.#client.close();
   }
 
+  /** A listener may redact its version. Then the members reject each other after the join. */
+  async #requireRecentVersion(): Promise<void> {
+    const status = await this.#client.json({ method: "GET", path: "sys/seal-status" }).catch(() => undefined);
+    const reason = isJsonObject(status) && whyTooOld(String(status.coffer_version));
+    if (reason) throw new TypeError(reason);
+  }
+
   async #ask(path: string, body: JsonObject, maxTries = MAX_TRIES): Promise<JsonObject> {
     for (let tries = 1; ; tries++) {
       try {
@@ -151,13 +145,6 @@ function voteOf({ has_cluster: hasCluster, site, candidate }: JsonObject): SelfI
     site: site ? String(site) : undefined,
     candidate: candidate ? Number(candidate) : undefined,
   };
-}
-
-/** Leaders of the first release, which a cluster may have during an upgrade, send the wrapped root key. */
-function sealedSecretOf({ sealed_secret: secret, root_key: rootKey }: JsonObject): SealedSecret | undefined {
-  const kind = secret === undefined ? "root-key" : "join-secret";
-  const blob = decodeBase64(String(secret ?? rootKey ?? ""));
-  return blob && blob.length > 0 ? { kind, blob } : undefined;
 }
 
 /** The error as one sentence, for log and API. */

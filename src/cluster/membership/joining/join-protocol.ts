@@ -20,7 +20,7 @@ export interface JoinRequest extends MemberContact {
 export interface Acceptance {
   readonly clusterId: string;
   readonly lineageId: string;
-  /** Proved separately, because version 0.1.0 checks the proof without it. */
+  /** Covered by `recovery_proof`, not by `proof`. */
   readonly recoveredFrom?: readonly string[] | undefined;
   /** Index of the entry that last changed the members. */
   readonly index: number;
@@ -29,7 +29,7 @@ export interface Acceptance {
 
 export interface ChallengedNode {
   readonly serverId: string;
-  /** Pin of the certificate that the node will present to members; "" from versions that send none. */
+  /** Pin of the certificate that the node will present to members. */
   readonly pin: string;
 }
 
@@ -45,13 +45,7 @@ export interface JoinResponse extends ChallengedNode {
   readonly isNonVoter: boolean;
 }
 
-/** Clusters of the first release use the wrapped root key instead of a per-challenge secret. */
-export type JoinSecretKind = "join-secret" | "root-key";
-
-const HKDF_INFO: Readonly<Record<JoinSecretKind, Uint8Array>> = {
-  "join-secret": utf8("coffer join v2"),
-  "root-key": utf8("coffer join v1"),
-};
+const HKDF_INFO = utf8("coffer join v2");
 const KEY_BYTES = 32;
 
 /** Associated data of the encryption: no other record, and no challenge of another format, is accepted. */
@@ -104,8 +98,8 @@ export function openChallenge(
 }
 
 /** The key of both proofs, which the caller wipes. */
-export function joinKey(secret: Uint8Array, kind: JoinSecretKind = "join-secret"): Uint8Array {
-  return hkdfExpand(hkdfExtract(secret), HKDF_INFO[kind], KEY_BYTES);
+export function joinKey(secret: Uint8Array): Uint8Array {
+  return hkdfExpand(hkdfExtract(secret), HKDF_INFO, KEY_BYTES);
 }
 
 export function proveJoin(key: Uint8Array, challenge: string, request: JoinRequest): Uint8Array {
@@ -135,7 +129,6 @@ export function proveAcceptance(
   return hmacSha256(key, text);
 }
 
-/** A leader that predates sites rejects the proof of a node with a site, and so never gives it a vote. */
 function requestText(challenge: string, request: JoinRequest): string {
   const { nodeId, isNonVoter, site } = request;
   const text = ["join", challenge, nodeId, contactFields(request), isNonVoter];

@@ -15,7 +15,7 @@ import { hmacOfDerivedKey } from "#lib/crypto/hkdf.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import { isProven, proven, statementOf } from "./lineage.ts";
+import { isProven, statementOf } from "./lineage.ts";
 
 /** Stored in plain text. */
 export const FAILOVER_KEYS_KEY = clusterKey("site", "failover-keys");
@@ -30,10 +30,9 @@ export interface ClusterKeys {
   readonly firstKey: Uint8Array;
 }
 
-/** Adds the signature, and the proof under the root key that version 0.1.0 checks. */
-export function signed({ rootKey, firstKey }: ClusterKeys, lineage: Lineage): Lineage {
+export function signed({ firstKey }: ClusterKeys, lineage: Lineage): Lineage {
   const signature = signEd25519(signingKeyOf(firstKey), utf8(statementOf(lineage)));
-  return { ...proven(rootKey, lineage), signature: encodeHex(signature) };
+  return { ...lineage, signature: encodeHex(signature) };
 }
 
 /** @param keys `undefined` while sealed @param record as stored under `FAILOVER_KEYS_KEY` */
@@ -42,6 +41,7 @@ export function isAuthentic(
   keys: ClusterKeys | undefined,
   record: Uint8Array | undefined,
 ): boolean {
+  // A stored epoch may have only this proof.
   if (keys && isProven(keys.rootKey, lineage)) return true;
   const signature = decodeHex(lineage.signature ?? "");
   if (!signature?.length) return false;

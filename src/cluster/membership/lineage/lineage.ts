@@ -78,7 +78,7 @@ export function proven(rootKey: Uint8Array, lineage: Lineage): Lineage {
 }
 
 export function isProven(rootKey: Uint8Array, lineage: Lineage): boolean {
-  return equalSecrets(utf8(encodeHex(proofOf(rootKey, lineage))), utf8(lineage.proof ?? ""));
+  return equalSecrets(utf8(proven(rootKey, lineage).proof ?? ""), utf8(lineage.proof ?? ""));
 }
 
 function proofOf(rootKey: Uint8Array, lineage: Lineage): Uint8Array {

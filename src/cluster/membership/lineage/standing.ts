@@ -6,7 +6,6 @@ import { relationOf } from "./lineage.ts";
 export type MemberStatus = "stranger" | "member" | "removed" | "undecided";
 
 export interface Requester {
-  /** Version 0.1.0 does not say what its lineage has replaced. */
   readonly lineage: Lineage;
   /** Identified by its certificate. `recorded`: not a member, but its record shows no removal. */
   readonly known: "member" | "removed" | "recorded" | undefined;
@@ -40,9 +39,7 @@ export function missedFailover(
   return earlierFailovers.findLast((failover) => ["ahead", "rival"].includes(relationOf(failover, lineage)));
 }
 
-/** @param responder its lineage; `undefined`: version 0.1.0, which also tells its successor "removed" */
-export function acceptsRemoval(own: Lineage, responder: Lineage | undefined): boolean {
-  if (responder === undefined) return !own.replaced?.length;
+export function acceptsRemoval(own: Lineage, responder: Lineage): boolean {
   // A replaced node first saves its lost writes, which a removed node could not.
   const relation = relationOf(own, responder);
   return relation === "same" || relation === "unrelated";

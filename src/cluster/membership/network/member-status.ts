@@ -28,7 +28,7 @@ export interface MemberStatusRequest extends Introduction {
 
 export interface MemberStatusResponse {
   readonly status: MemberStatus;
-  /** The responder's lineage; version 0.1.0 sends none. */
+  /** The responder's lineage, unless it withholds it. */
   readonly lineage?: Lineage | undefined;
   readonly members?: Introduction["members"];
 }

@@ -71,7 +71,7 @@ export class StandingExchange {
     const response = await this.ask(peer, target);
     const own = cluster();
     if (response?.status !== "removed" || !own || own.lineageId !== askedIn) return;
-    if (acceptsRemoval(own, response.lineage)) removed();
+    if (response.lineage && acceptsRemoval(own, response.lineage)) removed();
   }
 
   /** Exchanges lineages with a current or former member. @param target throws if its address is unknown */

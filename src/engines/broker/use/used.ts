@@ -13,8 +13,6 @@ interface Used extends Use {
   readonly program: Program;
   readonly lastMs: number;
   readonly count: number;
-  /** Status of the last response that a proxy reported; 0: none. */
-  readonly status: number;
 }
 
 const usedRecord = jsonRecord<Used>("broker-used", 1);
@@ -26,12 +24,8 @@ const TRUNCATED = `The list is truncated to ${MAX_SHOWN} entries. The audit log 
 
 const dayOf = (ms: number) => `${new Date(ms).toISOString().slice(0, 10)}/`;
 
-export function noteUse(
-  storage: StorageView,
-  program: Program,
-  { status = 0, service, host, method, path }: Use & { status?: number },
-): void {
-  // Rejecting long values would lose a proxy's report.
+export function noteUse(storage: StorageView, program: Program, { service, host, method, path }: Use): void {
+  // Rejecting long values would deny the use.
   const use = {
     service: truncated(service, MAX_NAME_LENGTH),
     host: truncated(host, 261),
@@ -40,10 +34,8 @@ export function noteUse(
   };
   const key = `${FOLDER}${dayOf(storage.nowMs)}${use.service}/${program.accessor}`;
   const before = storage.read(usedRecord, key);
-  // A proxy that reports cached uses knows only the accessor.
-  const known = program.name === "" ? (before?.program ?? program) : program;
   const count = (before?.count ?? 0) + 1;
-  storage.write(usedRecord, key, { ...use, program: known, lastMs: storage.nowMs, count, status });
+  storage.write(usedRecord, key, { ...use, program, lastMs: storage.nowMs, count });
 }
 
 /** Newest first. */

@@ -49,20 +49,14 @@ const detailedPath = definePath<PkiMount>()(listFields, {
   operations: { list: reads(listDetailed) },
 });
 
-const expiringPath = (pattern: string, summary: string) =>
-  definePath<PkiMount>()(expiryFields, {
-    pattern,
-    summary,
-    itemPaths,
-    operations: { list: reads(showExpiring) },
-  });
+const expiringPath = definePath<PkiMount>()(expiryFields, {
+  pattern: "certs/expiring",
+  summary: "List certificates that expire soon and who requested them, soonest first.",
+  itemPaths,
+  operations: { list: reads(showExpiring) },
+});
 
-export const listPaths = [
-  certificatesPath,
-  detailedPath,
-  expiringPath("certs/expiring", "List certificates that expire soon and who requested them, soonest first."),
-  expiringPath("certs/ending", "Alias of certs/expiring."),
-];
+export const listPaths = [certificatesPath, detailedPath, expiringPath];
 
 /** Names are stored with hyphens, but clients see colons. */
 export function pageFrom({ after, limit }: ListOptions): ListOptions {

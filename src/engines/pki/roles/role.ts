@@ -121,7 +121,6 @@ export const DEFAULT_ROLE: Role = firstValues(roleSettings, {
 const storedRole = jsonRecord<Role & { choseBackdating?: true }>("pki-role", 2, {
   defaults: DEFAULT_ROLE,
   oldest: 1,
-  versionOf: (role) => (role.require_csr ? 2 : 1),
 });
 
 /** Earlier releases stored `not_before_bound=permit` by default, so it counts only with a mark. */

@@ -3,7 +3,7 @@ import { EMPTY_MEMBERSHIP, type Membership } from "#raft/core/confchange/members
 import type { HardState, Snapshot } from "#raft/core/log-storage.ts";
 import type { LogMark, LogPort, LogWork } from "#raft/node/ports.ts";
 import type { AppliedState } from "../../state/applied-state.ts";
-import { LogBehindStateError, OutdatedDataError, StateDamageError } from "../../storage-errors.ts";
+import { LogBehindStateError, REPLACE_DATA, StateDamageError } from "../../storage-errors.ts";
 import { decodeNodeMark, encodeNodeMark } from "./recovery-marks.ts";
 
 export interface Found {
@@ -30,7 +30,7 @@ export type RecoveryPlan =
 /** Index 1 is reserved for the start itself, so that every joining node begins with a snapshot. */
 export const BEGINNING = { index: 1, term: 1 };
 
-/** @throws StateDamageError when log and state store contradict each other; OutdatedDataError */
+/** @throws StateDamageError when log and state store contradict each other */
 export function planRecovery({ log, applied, stateMark }: Found): RecoveryPlan {
   const mark = log.mark;
   if (stateMark !== undefined && isMissingFrom(log, stateMark)) {
@@ -41,7 +41,7 @@ export function planRecovery({ log, applied, stateMark }: Found): RecoveryPlan {
   }
   if (mark === undefined) {
     if (log.lastIndex > 0) {
-      throw new OutdatedDataError("the log contains no members");
+      throw new Error(`the log is damaged and contains no members: ${REPLACE_DATA}`);
     }
     return { kind: "empty" };
   }

@@ -233,7 +233,7 @@ test("several questions are asked one after the other", terminals, async (t) => 
   }));
   t.after(() => vault[Symbol.asyncDispose]());
   const environment = { VAULT_ADDR: vault.address, HOME: "/nonexistent", NO_COLOR: "1" };
-  const child = atTerminal("operator site take-over -keys", environment);
+  const child = atTerminal("operator site failover -keys", environment);
   const { stdout } = await typeWhenAsked(child, "one\r", "two\r", "geneva\r");
   assert.deepEqual(JSON.parse(vault.requests.at(-1)?.body ?? "").keys, ["one", "two"]);
   assert.match(stdout, /The answer does not match: nothing was changed/);

@@ -117,17 +117,6 @@ test("the policy for scratch mounts cannot assign policies or enable other engin
   await assert.rejects(operator.post(`sys/mounts/${LOOKALIKE}`, { type: "database" }), denied);
 });
 
-test("the policy of 0.2.0, which cannot delete secrets in scratch mounts, still works", async () => {
-  const token = await operatorIn("earlier", "-scratch=mount");
-  const printed = await cli("policy read -namespace=earlier chaos");
-  const input = printed.replace('"delete", "list"', '"list"');
-  assert.notEqual(input, printed);
-  await cli("policy write -namespace=earlier chaos -", server.rootToken, { input });
-  const line = "chaos -namespace=earlier -scratch=mount -duration=1s -rate=300 -format=json";
-  const { verdict, requests } = JSON.parse(await cli(line, token));
-  assert.deepEqual([verdict, requests.unexpected], ["passed", 0]);
-});
-
 test("a default policy without lookup-self skips the revocation check instead of failing the run", async () => {
   const token = await operatorIn("hardened", "-scratch=mount");
   const input = 'path "auth/token/renew-self" { capabilities = ["update"] }';

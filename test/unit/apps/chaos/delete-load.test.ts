@@ -11,7 +11,6 @@ import { SeededRandom } from "#lib/base/seeded-random.ts";
 const REQUESTS = 300;
 
 interface Behavior {
-  readonly deniesDelete?: boolean;
   /** Some changes time out, and take effect later or never. */
   readonly isUnreliable?: boolean;
   /** Deleted secrets can be read again in this range of requests. */
@@ -21,12 +20,7 @@ interface Behavior {
 }
 
 /** An in-memory KV v2 mount. */
-function aMount({
-  deniesDelete,
-  returnsFrom = Infinity,
-  returnsUntil = Infinity,
-  list = (stored) => stored,
-}: Behavior) {
+function aMount({ returnsFrom = Infinity, returnsUntil = Infinity, list = (stored) => stored }: Behavior) {
   const secrets = new Map<string, { json: unknown; removedBy?: string }>();
   const found = (data: unknown): Result => resultOf(200, JSON.stringify({ data }), true);
   const rejected = (status: number): Result => resultOf(status, '{"errors":[]}', true);
@@ -46,7 +40,6 @@ function aMount({
       return keys.length > 0 ? found({ keys }) : rejected(404);
     }
     if (method === "GET") return secret && isReadable ? found(secret.json) : rejected(404);
-    if (method === "DELETE" && deniesDelete) return rejected(403);
     if (route === "data") secrets.set(key, { json });
     else if (secret) secret.removedBy = route;
     return found({});
@@ -80,7 +73,6 @@ async function violationsOf(behavior: Behavior): Promise<string> {
   } as unknown as Requester;
   const load = new DeleteLoad({ mount: "kv", findings });
   const clients = new Clients({ requester, loads: [load], history, seed: 1 });
-  await load.prepare(requester);
   await clients.run(stop.signal);
   await clients.readEverywhere();
   await load.verify(requester);
@@ -91,22 +83,18 @@ async function violationsOf(behavior: Behavior): Promise<string> {
   return violations.join("\n");
 }
 
-for (const deniesDelete of [false, true]) {
-  const policy = deniesDelete ? "without the delete capability" : "with the printed policy";
+test("a correct server passes despite timeouts", async () => {
+  assert.equal(await violationsOf({ isUnreliable: true }), "");
+});
 
-  test(`a correct server passes despite timeouts, ${policy}`, async () => {
-    assert.equal(await violationsOf({ deniesDelete, isUnreliable: true }), "");
-  });
+test("a deleted secret that returns at the end is caught", async () => {
+  assert.match(await violationsOf({ returnsFrom: REQUESTS }), /is stored again after kv de/);
+});
 
-  test(`a deleted secret that returns at the end is caught, ${policy}`, async () => {
-    assert.match(await violationsOf({ deniesDelete, returnsFrom: REQUESTS }), /is stored again after kv de/);
-  });
-
-  test(`a list that omits a secret is caught, ${policy}`, async () => {
-    const violations = await violationsOf({ deniesDelete, list: (stored) => stored.slice(1) });
-    assert.match(violations, /kv list .* returned "absent", after kv create/);
-  });
-}
+test("a list that omits a secret is caught", async () => {
+  const violations = await violationsOf({ list: (stored) => stored.slice(1) });
+  assert.match(violations, /kv list .* returned "absent", after kv create/);
+});
 
 test("a deleted secret that returns only for a while is caught", async () => {
   const violations = await violationsOf({ returnsFrom: 0, returnsUntil: REQUESTS });

@@ -221,10 +221,6 @@ for (const [path, data, written] of [
     assert.deepEqual(storedIn({ data, body: {} }, path), written);
   });
 
-test("a description from a 0.1.0 leader is outdated", () => {
-  assert.equal(pathsIn({ paths: { "/config": {} } })[0]?.isOutdated, true);
-});
-
 test("a removed secret that the server kept is reported", () => {
   const fields = [field("secret_key", "string"), field("region", "string")];
   const input = form(fields, { secret_key_set: true, region: "us-east-1" }, { secret_key: "", region: "" });

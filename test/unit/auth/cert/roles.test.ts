@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CONSTRAINT_FIELDS, type Role, roleRecord } from "#auth/cert/role.ts";
-import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { roleRecord } from "#auth/cert/role.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import {
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
@@ -148,16 +148,7 @@ test("the mount's settings keep what is not given", async () => {
   assert.equal((await core.post("auth/cert/config", { role_cache_size: -2 })).status, 400);
 });
 
-test("an earlier release reads a role, unless it would ignore the role's organizations", () => {
-  const constraints = Object.fromEntries(
-    Object.keys(CONSTRAINT_FIELDS).map((name) => [name, [] as string[]]),
-  );
-  const versionOf = (allowed_organizations: string[]) => {
-    const role = { constraints: { ...constraints, allowed_organizations } } as unknown as Role;
-    return utf8Text(roleRecord.encode(role)).split("\n")[0];
-  };
-  assert.equal(versionOf([]), "cert-role/2");
-  assert.equal(versionOf(["Acme"]), "cert-role/3");
+test("a role that was stored without organizations has none", () => {
   const stored = utf8('cert-role/2\n{"constraints":{"allowed_names":["a"]},"ocsp":{}}');
   assert.deepEqual(roleRecord.decode(stored).constraints, {
     allowed_names: ["a"],

@@ -319,7 +319,7 @@ test("a failover that cannot be verified stops nothing, and is logged once and r
   assert.deepEqual([status.isHalted, changes.hasUnverifiedFailover, errors.length], [false, true, 1]);
 });
 
-test("a node that followed a failover on version 0.1.0 learns its signature after the upgrade", async () => {
+test("a node that stored a failover without its signature learns it", async () => {
   const { changes, recorded } = await nodeOf(proven(KEY, successor(FIRST, 70)), undefined);
   const lineage = signed({ rootKey: KEY, firstKey: KEY }, successor(FIRST, 70));
   changes.greeted(lineage);

@@ -15,7 +15,7 @@ import { aRequest } from "#test/forwarding/a-request.ts";
 const NOT_RESENT: Record<string, RegExp> = {
   "an external service consumes a passcode or a code, or sends a push notification":
     /^(auth\/(okta|radius)\/login|auth\/jwt\/oidc\/(callback|poll)$|sys\/mfa\/validate$)/,
-  "its sub-requests commit separately": /^broker\/(use\/:name|proxy\/fetch\/:name|proxy\/uses)$/,
+  "its sub-requests commit separately": /^broker\/(use\/:name|proxy\/fetch\/:name)$/,
   "the device gets a test entry before the commit": /^sys\/audit\/:path/,
   "key shares and their progress are kept in the leader's memory":
     /^sys\/(rekey|rotate\/(root|recovery)|generate-root|decode-token)/,

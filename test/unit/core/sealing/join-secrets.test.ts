@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { clusterJoinSecret, JoinSecrets } from "#core/sealing/join-secrets.ts";
-import { describeUnwrapFailure, type SealedSecret } from "#core/sealing/pending-join.ts";
+import { describeUnwrapFailure } from "#core/sealing/pending-join.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
 import type { Seal } from "#seals/seal.ts";
 import { GuardedNode } from "#test/core-harness/guarded-node.ts";
@@ -18,42 +18,37 @@ function challengeOf(cluster: SealedCluster) {
   return clusterJoinSecret({ ...cluster.parts, sealJoinSecret });
 }
 
-for (const kind of ["join-secret", "root-key"] as const)
-  test(`only the cluster's unseal keys open a ${kind} challenge, and they unseal the state that follows`, async () => {
-    await using cluster = await aSealedCluster("shamir");
-    await cluster.unsealed();
-    const made = await challengeOf(cluster);
-    const [blob, secret] =
-      kind === "root-key"
-        ? [cluster.stored(ROOT_KEY_KEY).value, cluster.parts.keys.rootKey]
-        : [made.blob, made.secret];
-    const joining = await GuardedNode.fresh();
-    const manager = joining.sealManagerFor(undefined, joining.migration(undefined));
-    const writes = [KEYRING_KEY, ROOT_KEY_KEY, SEAL_CONFIG_KEY].map((key) => ({
-      key,
-      value: cluster.stored(key).value,
-    }));
-    manager.pendJoin({
-      config: made.seal,
-      async complete(open) {
-        assert.equal((await open({ kind, blob })).reveal().toHex(), secret.toHex());
-        await joining.commit({ epoch: manager.epoch, checks: [], writes });
-      },
-    });
-    const enter = async (keys: readonly string[]) => {
-      for (const key of keys) await manager.submit(key);
-    };
-    for (const keys of [FOREIGN_KEYS, MISMATCHED_KEYS]) await assert.rejects(enter(keys), /invalid key/);
-    assert.equal(manager.isJoining, true);
-    await enter(cluster.keys);
-    assert.deepEqual([manager.isJoining, manager.isSealed], [false, false]);
+test("only the cluster's unseal keys open a challenge, and they unseal the state that follows", async () => {
+  await using cluster = await aSealedCluster("shamir");
+  await cluster.unsealed();
+  const made = await challengeOf(cluster);
+  const { blob, secret } = made;
+  const joining = await GuardedNode.fresh();
+  const manager = joining.sealManagerFor(undefined, joining.migration(undefined));
+  const writes = [KEYRING_KEY, ROOT_KEY_KEY, SEAL_CONFIG_KEY].map((key) => ({
+    key,
+    value: cluster.stored(key).value,
+  }));
+  manager.pendJoin({
+    config: made.seal,
+    async complete(open) {
+      assert.equal((await open(blob)).reveal().toHex(), secret.toHex());
+      await joining.commit({ epoch: manager.epoch, checks: [], writes });
+    },
   });
+  const enter = async (keys: readonly string[]) => {
+    for (const key of keys) await manager.submit(key);
+  };
+  for (const keys of [FOREIGN_KEYS, MISMATCHED_KEYS]) await assert.rejects(enter(keys), /invalid key/);
+  assert.equal(manager.isJoining, true);
+  await enter(cluster.keys);
+  assert.deepEqual([manager.isJoining, manager.isSealed], [false, false]);
+});
 
 test("only the cluster's seal opens the challenge of an auto-unseal cluster", async () => {
   await using cluster = await aSealedCluster("auto");
   const { blob, secret, seal } = await challengeOf(cluster);
-  const challenge: SealedSecret = { kind: "join-secret", blob };
-  const openWith = (own?: Seal) => cluster.start(own).manager.openJoinSecret(challenge);
+  const openWith = (own?: Seal) => cluster.start(own).manager.openJoinSecret(blob);
   assert.deepEqual(
     [seal.type, (await openWith(cluster.parts.seal)).reveal().toHex()],
     ["remote", secret.toHex()],

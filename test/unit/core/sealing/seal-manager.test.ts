@@ -4,7 +4,6 @@ import { test } from "node:test";
 import { AutoUnsealer } from "#core/sealing/auto-unsealer.ts";
 import { initialize } from "#core/sealing/initialize.ts";
 import { SealManager } from "#core/sealing/seal-manager.ts";
-import { ROOT_KEY_KEY } from "#core/sealing/seal-records.ts";
 import type { SealPurpose, UnwrapOutcome } from "#seals/seal.ts";
 import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
@@ -82,7 +81,6 @@ test("a node that joins is unsealed when all threads read the cluster's state, a
     seedRootToken: () => "none",
   });
   const config = { type: "shamir", shares: 1, threshold: 1, initialisedAtMs: 0 };
-  const blob = writes.find(({ key }) => key === ROOT_KEY_KEY)?.value ?? new Uint8Array(0);
   const migration = guarded.migration(undefined);
   const sealManager = new SealManager({
     ...guarded.dependencies,
@@ -90,7 +88,7 @@ test("a node that joins is unsealed when all threads read the cluster's state, a
     migration,
     quiesce: async () => {},
   });
-  sealManager.pendJoin({ config, complete: async (open) => (await open({ kind: "root-key", blob })).wipe() });
+  sealManager.pendJoin({ config, complete: async () => {} });
   const entered = sealManager.submit(shares.base64[0] ?? "");
 
   // This thread has it; its index is told when the others do.

@@ -1,9 +1,8 @@
 // `limit_identity_policies`, as `broker run` uses it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type TokenEntry, tokenRecord } from "#core/state/token-entry.ts";
+import type { TokenEntry } from "#core/state/token-entry.ts";
 import { Delegations } from "#core/tokens/delegations.ts";
-import { utf8Text } from "#lib/base/bytes.ts";
 import { aBroker, done } from "../../engines/broker/broker-stage.ts";
 
 const USE = { host: "api.github.com", method: "GET", path: "/user" };
@@ -62,17 +61,6 @@ test("a policy that the caller does not have cannot be listed", async () => {
   const { create } = await aUser("program");
   assert.match(String((await create(["admin"])).errors), /must be subset of parent/);
 });
-
-for (const [limit, format] of [
-  [{}, "token/1"],
-  [{ identityLimit: [] }, "token/2"],
-  [{ restrictedBy: ["control"] }, "token/2"],
-] as const)
-  test(`a token with ${JSON.stringify(limit)} is stored as ${format}, so no release ignores a limit`, () => {
-    const stored = tokenRecord.encode(limit as Partial<TokenEntry> as TokenEntry);
-    assert.equal(utf8Text(stored).split("\n")[0], format);
-    assert.deepEqual(tokenRecord.decode(stored), limit);
-  });
 
 for (const [limit, entityId] of [
   [{}, "anna"],

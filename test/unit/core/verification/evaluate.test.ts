@@ -215,14 +215,6 @@ test("a node with a corrupt table does not shorten the deadline of the others", 
   assert.deepEqual(awaitedMembers(check, facts), ["two", "three"]);
 });
 
-test("site keys that version 0.1.0 cannot decrypt are not reported as damaged", () => {
-  const damaged = ["site/root/failover-keys"];
-  const isDamaged = (report: Partial<NodeReport>) => judged({ one: report }).join().includes("damaged");
-  assert.ok(!isDamaged({ damaged, version: "0.1.0" }));
-  assert.ok(isDamaged({ damaged, version: "0.1.0", isWhole: false }));
-  assert.ok(isDamaged({ damaged }));
-});
-
 test("a node whose data has a Shamir seal despite auto-unseal fails", () => {
   assert.deepEqual(judged({ two: { needsSealMigration: true } }), [
     "fail two: auto-unseal is configured, but the data has a Shamir seal",

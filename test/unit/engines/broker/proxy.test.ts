@@ -44,9 +44,9 @@ test("certificates are for hosts of services, for an hour, by an authority whose
   assert.equal((await sign("api.github.com", program)).status, 403);
 });
 
-test("each use is in the audit log as the program's, also what the proxy has answered itself", async () => {
+test("each use is in the audit log as the program's", async () => {
   const subjects: AuditSubject[] = [];
-  const { core, fetch, program, proxy } = await aBroker({
+  const { core, fetch, program } = await aBroker({
     audit: { isEnabled: true, request: (subject) => void subjects.push(subject), response: () => {} },
   });
   const { accessor } = (await done(core.post("auth/token/lookup", { token: program }))).data;
@@ -60,27 +60,9 @@ test("each use is in the audit log as the program's, also what the proxy has ans
       ["secret/data/github", true],
     ],
   );
-  subjects.length = 0;
-  const use = {
-    accessor,
-    service: "github",
-    host: "api.github.com",
-    method: "GET",
-    path: "/user",
-    status: 200,
-  };
-  await done(core.post("broker/proxy/uses", { uses: [use, { ...use, status: 404 }] }, proxy));
-  const reported = subjects.filter(({ request }) => request.path === "broker/proxy/uses/github");
-  assert.deepEqual(
-    reported.map(({ request }) => [request.parameters.get("accessor"), request.parameters.get("status")]),
-    [
-      [accessor, "200"],
-      [accessor, "404"],
-    ],
-  );
   const { uses } = (await done(core.get("broker/uses"))).data;
   assert.equal(uses.length, 1);
-  assert.partialDeepStrictEqual(uses[0], { ...use, status: 404, count: 3, display_name: "token" });
+  assert.partialDeepStrictEqual(uses[0], { accessor, service: "github", count: 1, display_name: "token" });
 });
 
 test("uses are forgotten after a week", async () => {
@@ -111,22 +93,11 @@ test("people are told that a program waits, by an event without any value", asyn
   assert.ok(!events.join().includes(KEY));
 });
 
-test("the long values of a reported use are truncated", async () => {
-  const { core, proxy } = await aBroker();
-  const long = "a".repeat(60_000);
-  const use = { service: long, accessor: "a", host: long, method: long, path: long };
-  await done(core.post("broker/proxy/uses", { uses: [use] }, proxy));
-  const [{ service, host, method, path }] = (await done(core.get("broker/uses"))).data.uses;
-  assert.deepEqual(
-    [service, host, method, path],
-    [256, 261, 32, 1024].map((length) => `${"a".repeat(length)}…`),
-  );
-});
-
-test("a reported use with a nested value is a bad request", async () => {
-  const { core, proxy } = await aBroker();
-  const uses = [{ service: "github", accessor: { toString: 1 } }];
-  assert.equal((await core.post("broker/proxy/uses", { uses }, proxy)).status, 400);
+test("a long path is truncated in the list of uses", async () => {
+  const { core, program } = await aBroker();
+  const use = { host: "api.github.com", method: "GET", path: `/${"a".repeat(2000)}` };
+  await done(core.post("broker/use/github", use, program));
+  assert.equal((await done(core.get("broker/uses"))).data.uses[0].path, `/${"a".repeat(1023)}…`);
 });
 
 test("the name of a new service is limited", async () => {

@@ -48,7 +48,7 @@ for (const type of ["http-01", "dns-01", "tls-alpn-01"]) {
     assert.ok(leaf.verify(new X509Certificate((await core.get("pki/cert/ca")).data.certificate).publicKey));
     const { data } = await core.request({
       method: "LIST",
-      path: "pki/certs/ending",
+      path: "pki/certs/expiring",
       query: { within: "900h" },
     });
     const [info] = Object.values(data.key_info) as { requested_by: string }[];

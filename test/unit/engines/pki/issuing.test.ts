@@ -252,7 +252,6 @@ test("issued certificates can be read by everybody, and listed with who got them
   const expiring = (await core.list("pki/certs/expiring")).data;
   assert.deepEqual(expiring.keys, [serial]);
   assert.equal(expiring.key_info[serial].requested_by, "root");
-  assert.deepEqual((await core.list("pki/certs/ending")).data, expiring, "the released alias");
 });
 
 test("the detailed list has all DNS names of a certificate", async () => {

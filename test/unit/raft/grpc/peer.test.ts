@@ -35,7 +35,7 @@ interface Accepted {
 }
 
 async function aPeer(t: TestContext, limits: Partial<LinkLimits> = {}) {
-  const own = { facts: OLD, nowMs: 1, losses: 0 };
+  const own = { facts: OLD, nowMs: 1, losses: 0, reason: "" };
   const accepted: Accepted[] = [];
   const ignore = (): void => {};
   const server = createServer().on("stream", (stream: ServerHttp2Stream) => {
@@ -56,7 +56,13 @@ async function aPeer(t: TestContext, limits: Partial<LinkLimits> = {}) {
     dialer,
     hello: () => ({ ...CLUSTER, from: 1, to: 2 }),
     facts: () => own.facts,
-    events: { facts: ignore, linkChanged: ignore, unreachable: () => own.losses++ } as never,
+    events: {
+      facts: ignore,
+      linkChanged: (_peer: number, { reason }: { reason: string }) => {
+        own.reason = reason;
+      },
+      unreachable: () => own.losses++,
+    } as never,
     clock: { monotonicMs: () => own.nowMs },
     random: () => 0,
     limits: { ...DEFAULT_LINK_LIMITS, ...limits },
@@ -64,20 +70,23 @@ async function aPeer(t: TestContext, limits: Partial<LinkLimits> = {}) {
   });
   t.after(() => peer.close());
   /** Runs `meanwhile` between the greetings and their responses. */
-  const handshake = async (meanwhile = ignore): Promise<Accepted[]> => {
+  const respond = async (theirs: PeerDescription, meanwhile = ignore): Promise<void> => {
     await until("the greetings", () => accepted.length === LANES.length || undefined);
     meanwhile();
-    const response = encodeResponse({ ...CLUSTER, from: 2, to: 1 }, OLD);
+    const response = encodeResponse({ ...CLUSTER, from: 2, to: 1 }, theirs);
     const header = Buffer.alloc(5);
     header.writeUInt32BE(response.length, 1);
     for (const { stream } of accepted) {
       stream.respond({ ":status": 200, "content-type": "application/grpc" });
       stream.write(Buffer.concat([header, response]));
     }
+  };
+  const handshake = async (meanwhile = ignore): Promise<Accepted[]> => {
+    await respond(OLD, meanwhile);
     await until("the connection", () => peer.view.isConnected || undefined);
     return accepted.splice(0);
   };
-  return { peer, own, dialer, accepted, handshake };
+  return { peer, own, dialer, accepted, respond, handshake };
 }
 
 for (const connection of ["first", "replacement"])
@@ -183,4 +192,11 @@ test("a ping that the end of its connection cancels measures nothing", async (t)
   peer.close();
   await until("the end of the connection", () => !peer.view.isConnected || undefined);
   assert.equal(typeof peer.view.roundTripMs, typeof measured);
+});
+
+test("a link to a member that is too old stays down, with the reason", async (t) => {
+  const { peer, own, respond } = await aPeer(t);
+  await respond({ ...OLD, version: "0.6.0" });
+  await until("the reason", () => own.reason.includes("only beside 0.7 or later") || undefined);
+  assert.equal(peer.view.isConnected, false);
 });

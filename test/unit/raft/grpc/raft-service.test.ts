@@ -26,7 +26,7 @@ function aStream(member: number): EventEmitter {
   return Object.assign(new EventEmitter(), { metadata, write() {}, getPeer: () => "" });
 }
 
-test("a member's new stream ends its older one in the same lane, and no other", () => {
+function aService() {
   const handlers: Partial<Record<Lane, (stream: EventEmitter) => void>> = {};
   new RaftService({
     helloTo: (to) => ({ ...CLUSTER, from: 1, to }),
@@ -42,6 +42,19 @@ test("a member's new stream ends its older one in the same lane, and no other", 
     learned() {},
     malformed() {},
   }).addTo({ addService: (_: object, given: object) => Object.assign(handlers, given) } as never);
+  return handlers;
+}
+
+test("the stream of a member that is too old is rejected with the reason", () => {
+  const errors: { details?: string }[] = [];
+  const stream = aStream(2).on("error", (error) => errors.push(error));
+  aService().messages?.(stream);
+  stream.emit("data", encodeGreeting({ ...CLUSTER, from: 2, to: 1 }, { ...FACTS, version: "0.6.0+a" }));
+  assert.match(errors[0]?.details ?? "", /only beside 0\.7 or later, not 0\.6\.0\+a/);
+});
+
+test("a member's new stream ends its older one in the same lane, and no other", () => {
+  const handlers = aService();
   const ended: string[] = [];
   for (const [name, from, lane] of [
     ["older", 2, "messages"],

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import { type Found, planRecovery, workToContinueFrom } from "#storage/raft/recovery/plan-recovery.ts";
 import { encodeNodeMark } from "#storage/raft/recovery/recovery-marks.ts";
-import { LogBehindStateError, OutdatedDataError, StateDamageError } from "#storage/storage-errors.ts";
+import { LogBehindStateError, StateDamageError } from "#storage/storage-errors.ts";
 
 const membership = { ...EMPTY_MEMBERSHIP, voters: [1, 2, 3] };
 const markAt = (index: number, isClean = false) => ({
@@ -60,11 +60,11 @@ test("a snapshot that was installed into the state and not into the log is finis
   assert.deepEqual(plan.work.hardState, { term: 4, vote: 0, commit: 40 }, "no vote in the later term");
 });
 
-test("a log without a mark is of a time before members, and no damage", () => {
+test("a log without a mark stops the node", () => {
   const log = { ...found().log, mark: undefined };
   assert.throws(
     () => planRecovery({ log, applied: { index: 14, term: 2 }, stateMark: undefined }),
-    OutdatedDataError,
+    /contains no members/,
   );
 });
 

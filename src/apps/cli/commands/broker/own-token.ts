@@ -86,9 +86,6 @@ export async function createOwnToken(
       call.warn(
         `Warning: the policy ${policy} does not exist, so ${purpose} cannot use it: "broker add" creates it.`,
       );
-  // Early 0.1.0 builds ignore the parameter with a warning.
-  if (token.hasEntity && token.warnings.some((one) => one.includes("limit_identity_policies")))
-    throw new CliError(`${failure}: the server cannot limit identity policies; upgrade it to 0.2.0`, 2);
   if (await adopt(token, settings)) return token;
   if (!token.isReplaced) {
     // A child is revoked with its parent, so a parent with the caller's policies can control its lifetime.
@@ -115,7 +112,6 @@ class OwnToken implements UsableToken, AsyncDisposable {
   readonly text: string;
   readonly client: VaultClient;
   readonly warnings: readonly string[];
-  readonly hasEntity: boolean;
   readonly #accessor: string;
   readonly #creator: VaultClient;
   readonly #warn: (problem: string) => void;
@@ -128,7 +124,6 @@ class OwnToken implements UsableToken, AsyncDisposable {
     this.text = auth?.clientToken ?? "";
     this.client = creator.with({ token: Secret.ofText(this.text), retries: 5 });
     this.warnings = warnings ?? [];
-    this.hasEntity = Boolean(auth?.entityId);
     this.#accessor = auth?.accessor ?? "";
     this.#creator = creator;
     this.#warn = warn;

@@ -50,7 +50,6 @@ const flags = {
   ),
   "extra-ca-cert": textFlag(
     "PEM file with CAs to trust in addition to the system's, for internal hosts or a shared proxy.",
-    { aliases: ["further-ca-cert"] },
   ),
   verbose: switchFlag("Print the requests that the proxy rejects."),
 };
@@ -172,8 +171,8 @@ function warnOf(call: RunCall, given: Environment, byName: ReadonlyMap<string, U
 
 /** Keyed by name. */
 async function usableServices(call: RunCall, mount: string): Promise<ReadonlyMap<string, UsableService>> {
-  const { service: wanted, policy } = call.flags;
-  // Other services could exceed the limit on the total size. Version 0.1.0 ignores the parameter.
+  const { service: wanted } = call.flags;
+  // Other services could exceed the limit on the total size.
   const query = wanted.length > 0 ? [["services", wanted.join()] as const] : [];
   const response = await call.read("Error reading the services", `${mount}/usable`, query);
   const all = new Map(
@@ -188,9 +187,7 @@ async function usableServices(call: RunCall, mount: string): Promise<ReadonlyMap
     throw new CliError(
       `No services are available to you: add one, for example with "${call.program} broker add github"`,
     );
-  if (wanted.length > 0 && policy.length > 0 && response?.data?.enforces_broker_services !== true)
-    throw new CliError("The server cannot restrict -policy with -service: upgrade it to 0.2.0", 2);
-  return wanted.length === 0 ? all : new Map([...all].filter(([name]) => wanted.includes(name)));
+  return all;
 }
 
 function usableService(service: JsonObject): UsableService {

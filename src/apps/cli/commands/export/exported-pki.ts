@@ -127,7 +127,7 @@ async function maxLeaseTtlOf(server: VaultClient, path: string): Promise<number>
 }
 
 function roleSettings(stored: JsonObject): JsonObject {
-  // Coffer 0.1 rejects these fields.
+  // One field is obsolete, and other products lack the second.
   const { allow_token_displayname: _obsolete, require_csr, ...others } = stored;
   const role: JsonObject = require_csr ? { ...others, require_csr } : others;
   return role.allowed_ip_sans_cidr ? { ...role, allowed_ip_sans_cidr: networksOf(role) } : role;

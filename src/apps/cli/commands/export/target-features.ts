@@ -26,7 +26,6 @@ const FILTER_WITHOUT_LIST = `${FILTER} without the list capability`;
 const FREE_TEXT_TEMPLATE = /\{\{\s*identity\.[^}]*(?:\.name\s*\}\}|metadata\.)/;
 const TEMPLATES_WITHOUT_SLASHES = `${SLASHES}=false`;
 const LIST_RULES = [FILTER, "pagination_limit"];
-const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", "require_csr", EXACT_MATCHING, ...LIST_RULES];
 const ADDED_IN_OPENBAO_2_7 = ["ML-DSA"];
 /** OpenBao 2.7 has control groups, but can drop one when it merges rules for the same path. */
 const NOT_IN_OPENBAO = [
@@ -50,7 +49,7 @@ const NOT_IN_VAULT = [
   "not_after_bound",
   "not_before",
 ];
-const NOT_EVERYWHERE = new Set([...ADDED_IN_COFFER_0_2, ...NOT_IN_OPENBAO, ...NOT_IN_VAULT]);
+const NOT_EVERYWHERE = new Set([EXACT_MATCHING, ...NOT_IN_OPENBAO, ...NOT_IN_VAULT]);
 
 export class TargetFeatures {
   readonly #target: VaultClient;
@@ -110,8 +109,7 @@ function featuresOf(policy: string): string[] {
 
 async function productOf(target: VaultClient): Promise<Product> {
   const { coffer_version: coffer } = dataOf(await target.read("sys/seal-status"));
-  if (typeof coffer === "string")
-    return { name: `Coffer ${coffer}`, lacks: isBefore(coffer, 0, 2) ? ADDED_IN_COFFER_0_2 : [] };
+  if (typeof coffer === "string") return { name: `Coffer ${coffer}`, lacks: [] };
   const health = dataOf(await target.read("sys/health", ANY_NODE));
   const version = String(health.version ?? "");
   const notInVault = isBefore(version, 1, 21) ? NOT_IN_VAULT : [...NOT_IN_VAULT, EXACT_MATCHING];

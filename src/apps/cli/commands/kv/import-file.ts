@@ -24,7 +24,6 @@ import { defineCommand } from "../../command.ts";
 import { isConfirmed, promptPassword, requireSomebody } from "../../input/prompt.ts";
 import { readFileOr } from "../../input/text.ts";
 import { printTable } from "../../output/print.ts";
-import { EarlierImport } from "./earlier-import.ts";
 import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";
 
 /** Advice for faults whose message is not enough. */
@@ -46,9 +45,6 @@ const ADVICE: Partial<Record<Fault, string>> = {
 const SPLIT_WARNING =
   "Warning: Bitwarden's CSV does not mark where a custom field ends, so each line became a key. Import the " +
   "JSON export instead if a custom field has several lines in these secrets";
-
-const FORMER_PATH_ADVICE =
-  "If a secret there came from this file, update it with -replace -former-paths=true.";
 
 const OVERRIDES: Partial<Record<Warning["about"], string>> = {
   backslash: "-dotenv-escapes=true decodes them",
@@ -74,9 +70,6 @@ const flags = {
   "first-column": textFlag(
     'What the first column of a CSV file holds: "names", which are displayed, or secret "values". ' +
       "By default the header decides.",
-  ),
-  "former-paths": maybeFlag(
-    "Whether -replace updates a secret at the path that version 0.1.0 gave it, such as env for .env.production.",
   ),
   "header-row": maybeFlag(
     "Whether the first row of a CSV file names the columns. Required unless the names are well known.",
@@ -124,14 +117,12 @@ export const importFile = defineCommand({
     if (splitPaths.length > 0) call.warn(`${SPLIT_WARNING}: ${splitPaths.join(", ")}`);
     if (archivedPaths.length > 0) call.warn(`Archived items are included: ${archivedPaths.join(", ")}`);
     printWarnings(call, file.warnings ?? []);
-    const earlier = await earlierPaths(call, target, file);
     if (plan) return 0;
     const folder = target.apiPath("data");
     if (!yes && !(await isConfirmed(call, `Import these secrets under ${folder}/?`))) return 1;
     let written = 0;
     for (const { path, data } of secrets) {
-      const name = earlier.get(path) ?? path;
-      const fault = await write(call, target, { name, shownName: path, data: data as JsonObject, replace });
+      const fault = await write(call, target, { name: path, data: data as JsonObject, replace });
       if (fault === undefined) written++;
       else call.warn(`Not written: ${path}: ${fault}`);
     }
@@ -145,42 +136,6 @@ function printWarnings(call: Call<FlagSet>, warnings: readonly Warning[]): void 
     const lines = `${all.length > 1 ? "lines" : "line"} ${all.map(({ line }) => line).join(", ")}`;
     call.warn(`Warning: ${lines}: ${[WARNINGS[about], OVERRIDES[about]].filter(Boolean).join("; ")}`);
   }
-}
-
-/**
- * Nothing records a secret's source file, so only the flag redirects a write.
- * @returns the paths to replace instead of the displayed ones
- */
-async function earlierPaths(
-  call: Call<typeof flags>,
-  target: SecretPath,
-  { secrets, formerPaths }: SecretFile,
-): Promise<ReadonlyMap<string, string>> {
-  const replaced = new Map<string, string>();
-  const { replace, "former-paths": usesFormer } = call.flags;
-  if (usesFormer === false) return replaced;
-  // These flags print the first request, which must be the write.
-  if (call.shared["output-policy"] || call.shared["output-curl-string"]) return replaced;
-  let earlier: EarlierImport | undefined;
-  const redirects = replace && usesFormer;
-  for (const { path } of secrets) {
-    const former = formerPaths.get(path);
-    if (!former) continue;
-    const exists = await call.request("Error looking for an earlier import", (client) => {
-      earlier ??= new EarlierImport(client, target);
-      // A lookup that serves only a warning must not stop the import.
-      return redirects ? earlier.exists(former) : earlier.exists(former).catch(() => undefined);
-    });
-    if (redirects && exists === undefined)
-      throw new CliError("-former-paths=true needs the list and read capabilities under PATH");
-    if (!(exists ?? replace)) continue;
-    const place = `${former.isSensitive ? "the secret with its full title" : former.path}, its path in version 0.1.0`;
-    if (redirects) {
-      replaced.set(path, former.path);
-      call.warn(`Warning: ${path} replaces ${place}.`);
-    } else call.warn(`Warning: ${path} does not replace ${place}. ${FORMER_PATH_ADVICE}`);
-  }
-  return replaced;
 }
 
 /** Tables escape the other control characters in the same way. */
@@ -253,7 +208,6 @@ async function readGiven(call: Call<FlagSet>, file: string, options: ReadOptions
 interface NewSecret {
   /** Relative to the target folder. */
   readonly name: string;
-  readonly shownName: string;
   readonly data: JsonObject;
   readonly replace: boolean;
 }
@@ -266,7 +220,7 @@ async function write(
 ): Promise<string | undefined> {
   const { name, data, replace } = secret;
   const path = `${target.apiPath("data")}/${name}`;
-  return await call.request(`Error writing ${target.apiPath("data")}/${secret.shownName}`, async (client) => {
+  return await call.request(`Error writing ${path}`, async (client) => {
     try {
       // Version 1 has no check-and-set, so this reads first.
       if (!target.isVersioned && !replace && (await client.read(path)) !== undefined)

@@ -56,11 +56,8 @@ async function cancel(call: Call<FlagSet>, keys: string[] | undefined): Promise<
   let response: Json | undefined;
   if (keys) {
     const client = await call.clientWithoutToken();
-    // Version 0.1.0 ignores `cancel`. With `look` it then shows the site, instead of failing over.
-    const json = { keys, cancel: true, look: true };
+    const json = { keys, cancel: true };
     response = await call.attempt(what, client.json({ method: "PUT", path: `${PATH}/with-keys`, json }));
-    if (objectOf(objectOf(response).data).nodes)
-      throw new CliError(`${what}: this server's version requires a token`, 2);
   } else response = await call.request(what, (client) => client.json({ method: "DELETE", path: PATH }));
   printWarnings(call, textsOf(objectOf(response).warnings));
   call.terminal.out("Success! No failover is pending on the reachable nodes of this site.\n");

@@ -70,5 +70,4 @@ export const group: CommandGroup = {
     ["Fail over to the site of the addressed node:", "operator site failover"],
   ],
   entries: { failover: failoverCommand, "missing-writes": missingWrites, move },
-  aliases: new Map([["take-over", "failover"]]),
 };

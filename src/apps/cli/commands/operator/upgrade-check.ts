@@ -23,7 +23,7 @@ const ENDANGERING: ReadonlySet<unknown> = new Set([
 ]);
 
 /** The versions that accept the settings of `settingChecks`. */
-const BEFORE_STRICTER = /^0\.[0-7]\./;
+const BEFORE_STRICTER = /^0\.7\./;
 
 export const upgradeCheck = defineCommand({
   summary: "Check whether this version can join or replace members",

@@ -1,10 +1,12 @@
 // Decides whether a build may join a cluster or replace its members, and in which order.
+
 import type { Check } from "#lib/base/check.ts";
+import { whyTooOld } from "#lib/base/version.ts";
 
 export interface ProgramVersion {
-  /** With the commit, as in `0.1.0+30824c2d1f0a`. */
+  /** With the commit, as in `1.2.3+30824c2d1f0a`. */
   readonly version: string;
-  /** The highest format that it reads. `undefined`: the leader's release does not report it. */
+  /** The highest format that it reads. `undefined`: the member has not reported it. */
   readonly featureLevel: number | undefined;
 }
 
@@ -25,6 +27,8 @@ export function upgradePlan(program: Required<ProgramVersion>, cluster: RunningC
   const level = program.featureLevel ?? 0;
   const newer = members.filter(({ featureLevel = 0 }) => featureLevel > level);
   const checks = members.map((member) => memberCheck(member, level));
+  const tooOld = members.map(({ version }) => whyTooOld(version)).find(Boolean);
+  if (tooOld) return [...checks, { name: "this version", status: "fail", message: tooOld }];
   if (newer.length > 0) {
     const names = newer.map(({ name }) => name).join(", ");
     const message = `${program.version} is older than ${names}, and exits at the first record it cannot read`;

@@ -16,11 +16,8 @@ export function pathsOf(mount: string): Promise<readonly ApiPath[]> {
   if (known) return known;
   const paths = describe(mount);
   loaded.set(key, paths);
-  // Does not cache what an upgrade replaces, or failures, such as those during an election.
-  paths.then(
-    ([first]) => first?.isOutdated && loaded.delete(key),
-    () => loaded.delete(key),
-  );
+  // Does not cache failures, such as those during an election.
+  paths.catch(() => loaded.delete(key));
   return paths;
 }
 

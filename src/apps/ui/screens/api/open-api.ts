@@ -22,8 +22,6 @@ export interface ApiPath {
   readonly fields: readonly ApiField[];
   /** Descriptions of the path parameters. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** Described by a 0.1.0 leader, so a form cannot know which fields a write keeps. */
-  readonly isOutdated?: boolean;
 }
 
 export function pathsIn(document: JsonObject): readonly ApiPath[] {
@@ -32,10 +30,9 @@ export function pathsIn(document: JsonObject): readonly ApiPath[] {
   // The list paths of external plugins end with a slash.
   const plain = (template: string): string =>
     template.slice(0, -1) in paths ? template : template.replace(/\/$/, "");
-  return Object.entries(paths).map(([template, item]) => ({
-    ...pathOf(plain(template).slice(1), objectOf(item), schemas),
-    isOutdated: !document["x-coffer-partialUpdates"],
-  }));
+  return Object.entries(paths).map(([template, item]) =>
+    pathOf(plain(template).slice(1), objectOf(item), schemas),
+  );
 }
 
 function pathOf(template: string, item: JsonObject, schemas: JsonObject): ApiPath {

@@ -230,7 +230,6 @@ async function confirmLoss(
   input: Input,
   address: string,
 ): Promise<boolean> {
-  if (input.stored && path.isOutdated && !(await confirmed(t.oldLeaderQuestion, t.save))) return false;
   for (const [fields, question, action] of [
     [droppedSecrets(input), t.dropSecretQuestion, t.remove],
     [secretsAtRisk(input), t.movedSecretQuestion, t.save],

@@ -3,7 +3,7 @@
 import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
-import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
 import { END_OF_DAY, t } from "../../texts/texts.ts";
 
@@ -70,14 +70,8 @@ export function expiringIssuers(
   });
 }
 
-/** Policies of earlier releases allow only the older name. */
-export async function expiringCertificatesPath(mount: string): Promise<string> {
-  const older = `${mount}certs/ending`;
-  return (await isAllowed(older, ["list"])) ? older : `${mount}certs/expiring`;
-}
-
 async function certificatesOf(mount: string, signal: AbortSignal): Promise<readonly ExpiringItem[]> {
-  const path = await expiringCertificatesPath(mount);
+  const path = `${mount}certs/expiring`;
   const found: ExpiringItem[] = [];
   for (let after: string | undefined = ""; after !== undefined;) {
     const query = { limit: String(PAGE), ...(after !== "" && { after }) };

@@ -81,10 +81,8 @@ function conditionOf(given: Parameters<typeof objectOf>[0]): LiveCondition {
     "kind"
   >;
   const severity = fields.severity === "warn" ? "warning" : "failure";
-  // Version 0.6 has no titles.
   return {
     ...texts,
-    title: texts.title || texts.name,
     kind: fields.category === "setup" ? "setup" : severity,
   };
 }

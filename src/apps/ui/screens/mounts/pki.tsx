@@ -18,7 +18,7 @@ import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, momentText, t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
-import { expiringCertificatesPath, expiringIssuers } from "../cluster/expiring-items.ts";
+import { expiringIssuers } from "../cluster/expiring-items.ts";
 import { ActionForm } from "./action-form.tsx";
 import { NewAuthority } from "./new-authority.tsx";
 import type { MountPageProps, PartProps } from "./part-props.ts";
@@ -29,11 +29,7 @@ const SOON_MS = 7 * 24 * 3600 * 1000;
 export function ExpiringSoon({ mount, base }: MountPageProps) {
   const issuers = useLoaded(() => listAt(`${mount}issuers`), [mount]);
   const ending = useLoaded(
-    async () =>
-      fetchList(
-        { method: "LIST", path: await expiringCertificatesPath(mount), isQuiet: true },
-        sendIfAllowed,
-      ),
+    async () => fetchList({ method: "LIST", path: `${mount}certs/expiring`, isQuiet: true }, sendIfAllowed),
     [mount],
   );
   if (issuers.value && textsOf(issuers.value.keys).length === 0)

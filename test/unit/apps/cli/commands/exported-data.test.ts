@@ -46,8 +46,7 @@ for (const [product, status, skipped] of [
   ["Vault 1.14", { version: "1.14.0" }, [...ML_DSA, "t/xchacha20-poly1305"]],
   ["OpenBao 2.6", { version: "2.6.2" }, [...ML_DSA, "t/hmac"]],
   ["OpenBao 2.10", { version: "2.10.0" }, ["t/hmac"]],
-  ["Coffer 0.1", { version: "1.21.4", enterprise: false, coffer_version: "0.1.0" }, ML_DSA],
-  ["Coffer 0.2", { version: "1.21.4", enterprise: false, coffer_version: "0.2.0" }, []],
+  ["Coffer", { version: "1.21.4", enterprise: false, coffer_version: "0.7.0" }, []],
 ] as const)
   test(`export skips only the key types that ${product} cannot use`, async () => {
     const target = serverWith({ "sys/seal-status": status, "sys/health": status });
@@ -80,8 +79,7 @@ for (const [product, status, skipped] of [
   ["Vault Enterprise", { version: "1.14.0+ent" }, ["scan", "filter", "pages", ...MORE_FILTERS]],
   ["OpenBao 2.6", { version: "2.6.2" }, ["recover", "events", "approval", "scanFilter"]],
   ["OpenBao 2.7", { version: "2.7.0" }, ["recover", "events", "approval", "scanFilter"]],
-  ["Coffer 0.1", { coffer_version: "0.1.0" }, ["filter", "pages", "approval", ...MORE_FILTERS]],
-  ["Coffer 0.2", { coffer_version: "0.2.0" }, []],
+  ["Coffer", { coffer_version: "0.7.0" }, []],
 ] as const)
   test(`export skips only the policies that ${product} does not support`, async () => {
     const policies = Object.entries(RULES).map(([name, rule]) => [
@@ -296,7 +294,7 @@ test("export tunes a default lease TTL that may exceed the target's system maxim
   assert.deepEqual(item.writes[1], put("sys/mounts/pki/tune", { default_lease_ttl: "60s" }));
 });
 
-test("export omits the role fields that Coffer 0.1 rejects", async () => {
+test("export omits the role fields that only Coffer has, if they are unset", async () => {
   const [item] = await exportOfExistingRole(
     { ttl: 1, allow_token_displayname: false, require_csr: false },
     { ttl: 2 },

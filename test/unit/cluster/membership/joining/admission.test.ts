@@ -83,7 +83,7 @@ test("a wrong secret, or any change after the proof, admits no node", async () =
 });
 
 test("a malformed field is rejected by name", async () => {
-  const { join, admission } = await aCluster();
+  const { join } = await aCluster();
   for (const incarnation of ["0", "1e3", "9".repeat(16)])
     await assert.rejects(join({ incarnation }), /incarnation: expected/);
   await assert.rejects(join({ clusterAddr: "no port" }), /cluster_addr: expected host:port/);
@@ -92,7 +92,6 @@ test("a malformed field is rejected by name", async () => {
     /forwarding_addr: expected host:port/,
   );
   await assert.rejects(join({}, { pin: "ab" }), /expected 64 hexadecimal digits$/);
-  await assert.rejects(admission.challenge({ serverId: "new", pin: "" }), /of an older version/);
 });
 
 test("a repeated join changes nothing, and a member that has moved updates its record", async () => {

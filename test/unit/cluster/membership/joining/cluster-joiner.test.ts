@@ -5,6 +5,7 @@ import { ClusterJoiner, type ClusterJoinerOptions } from "#cluster/membership/jo
 import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { COFFER_VERSION } from "#lib/base/version.ts";
 import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { freePort } from "#test/server/free-port.ts";
@@ -45,6 +46,23 @@ async function target(retries: boolean, leaderApiAddr?: string): Promise<JoinTar
   };
 }
 
+/** Serves its status, and leaves the join protocol to `respond`. */
+function aMember(
+  respond: Parameters<typeof FakeVault.start>[0],
+  version = COFFER_VERSION,
+): Promise<FakeVault> {
+  return FakeVault.start((request, ...rest) =>
+    request.url.endsWith("/seal-status") ? { json: { coffer_version: version } } : respond(request, ...rest),
+  );
+}
+
+test("it does not join a cluster that is too old, and names both ways forward", async () => {
+  const data = { challenge: "c", sealed_secret: "AAAA", seal_config: { type: "shamir" } };
+  await using leader = await aMember(() => ({ json: { data } }), "0.6.0");
+  using desk = aDesk();
+  await assert.rejects(desk.join(await target(false, leader.address)), /to 0\.7 first, or stop all nodes/);
+});
+
 test("it has not joined while it goes on trying", async () => {
   using desk = aDesk();
   assert.equal(await desk.join(await target(true)), false);
@@ -73,7 +91,7 @@ test("unseal keys that come right after the first node was unsealed make the nod
     sealed_secret: "AAAA",
     seal_config: { type: "shamir", secret_shares: 1, secret_threshold: 1 },
   };
-  await using leader = await FakeVault.start(() =>
+  await using leader = await aMember(() =>
     ++asked < 8 ? { status: 503, json: { errors: ["no leader"] } } : { json: { data: challenge } },
   );
   using desk = aDesk({ maxWaitMs: 10_000 });
@@ -88,7 +106,7 @@ test("unseal keys that come right after the first node was unsealed make the nod
 test("a node whose state arrives during a join attempt does not ask to be admitted again", async () => {
   let asked = 0;
   const challenge = { challenge: "c", sealed_secret: "AAAA", seal_config: { type: "static" } };
-  await using leader = await FakeVault.start(() => {
+  await using leader = await aMember(() => {
     asked++;
     return { json: { data: challenge } };
   });
@@ -105,7 +123,7 @@ test("a node whose state arrives during a join attempt does not ask to be admitt
 test("a load balancer that also lists sealed nodes passes both the challenge and the answer", async () => {
   let asked = 0;
   const challenge = { challenge: "c", sealed_secret: "AAAA", seal_config: { type: "static" } };
-  await using balancer = await FakeVault.start(() => {
+  await using balancer = await aMember(() => {
     if (++asked % 3 !== 0) return { status: 503, json: { errors: ["Vault is sealed"] } };
     return asked === 3
       ? { json: { data: challenge } }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isAuthentic, signed, withFailoverKey } from "#cluster/membership/lineage/failover-signature.ts";
-import { isProven, proven, relationOf } from "#cluster/membership/lineage/lineage.ts";
+import { proven, relationOf } from "#cluster/membership/lineage/lineage.ts";
 import {
   acceptsRemoval,
   mayLearnOf,
@@ -22,9 +22,7 @@ test("the old primary never tells its successor that it was removed", () => {
   assert.equal(standingOf(OLD, { lineage: ofOldVersion, known: "removed" }), "undecided");
 });
 
-test("the new primary ignores a removal from version 0.1.0, which does not name its lineage", () => {
-  assert.equal(acceptsRemoval(NEW, undefined), false);
-  assert.equal(acceptsRemoval(OLD, undefined), true);
+test("a node accepts a removal from its own lineage", () => {
   assert.equal(acceptsRemoval(NEW, NEW), true);
 });
 
@@ -66,8 +64,7 @@ test("a failover that was altered, or signed with other keys, is not authentic",
     assert.equal(isAuthentic({ ...NEW, signature }, KEYS, record), false);
 });
 
-test("version 0.1.0 and this version accept each other's failovers", () => {
-  assert.equal(isProven(KEYS.rootKey, SIGNED), true);
+test("a stored failover without a signature is authentic under its root key", () => {
   assert.equal(isAuthentic(proven(KEYS.rootKey, NEW), KEYS, undefined), true);
 });
 

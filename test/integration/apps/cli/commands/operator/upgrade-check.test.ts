@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type RunningMember, upgradePlan } from "#apps/cli/commands/operator/upgrade-plan.ts";
-import { COFFER_BUILD } from "#lib/base/version.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 
-const OLD = { version: "0.1.0+old", featureLevel: 4 };
-const NEW = { version: "0.1.0+new", featureLevel: 5 };
+const OLD = { version: "0.7.0+old", featureLevel: 4 };
+const NEW = { version: "0.7.0+new", featureLevel: 5 };
 
 function plan(
   program: typeof OLD,
@@ -24,10 +23,10 @@ function plan(
 
 test("a newer program replaces one member after the other, the leader last", () => {
   assert.deepEqual(plan(NEW, [OLD, OLD, NEW]), [
-    "ok n1 (leader): 0.1.0+old, reads formats up to 4 of 5",
-    "ok n2 (voter): 0.1.0+old, reads formats up to 4 of 5",
-    "ok n3 (voter): 0.1.0+new, reads formats up to 5 of 5",
-    "ok this version: 0.1.0+new can join the cluster and replace any member",
+    "ok n1 (leader): 0.7.0+old, reads formats up to 4 of 5",
+    "ok n2 (voter): 0.7.0+old, reads formats up to 4 of 5",
+    "ok n3 (voter): 0.7.0+new, reads formats up to 5 of 5",
+    "ok this version: 0.7.0+new can join the cluster and replace any member",
     "ok restarts: the cluster stays available while one member restarts",
     "ok order: take a snapshot, then upgrade n2, then n1",
   ]);
@@ -36,26 +35,28 @@ test("a newer program replaces one member after the other, the leader last", () 
 test("an older program is warned of members that may write what it cannot read", () => {
   assert.equal(
     plan(OLD, [OLD, NEW]).at(-1),
-    "warn this version: 0.1.0+old is older than n2, and exits at the first record it cannot read",
+    "warn this version: 0.7.0+old is older than n2, and exits at the first record it cannot read",
   );
 });
 
 test("nothing begins while a member is missing", () => {
   const lines = plan(NEW, [{}, { isHealthy: false }, {}], 0);
-  assert.equal(lines[1], "fail n2 (voter): 0.1.0+old, reads formats up to 4 of 5, not healthy");
+  assert.equal(lines[1], "fail n2 (voter): 0.7.0+old, reads formats up to 4 of 5, not healthy");
   assert.ok(lines.includes("fail restarts: the cluster cannot currently tolerate the loss of a voter"));
 });
 
-test("the command asks a cluster of a release that did not tell its formats yet", async () => {
-  const server = { name: "n1", status: "leader", version: "0.1.0+30824c2d1f0a", healthy: true };
+test("the command fails beside a member that is too old, and names both ways forward", async () => {
+  const server = { name: "n1", status: "leader", version: "0.6.0+30824c2d1f0a", healthy: true };
   const data = { servers: { n1: server }, failure_tolerance: 0 };
   await using vault = await FakeVault.start(() => ({ json: { data } }));
   const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
   const { code, stdout } = await runCommand("operator upgrade-check", { environment });
-  assert.match(stdout, /n1 \(leader\): 0\.1\.0\+30824c2d1f0a\n/);
-  assert.ok(stdout.includes(`${COFFER_BUILD} can join the cluster and replace any member`), stdout);
-  assert.match(stdout, /clients wait while the only member restarts/);
-  assert.equal(code, 2);
+  assert.match(stdout, /upgrade the cluster to 0\.7 first, or stop all nodes and upgrade them together/);
+  assert.equal(code, 1);
+});
+
+test("a single member can be upgraded, with a warning", () => {
+  assert.ok(plan(NEW, [OLD], 0).includes("warn restarts: clients wait while the only member restarts"));
 });
 
 test("the command names the roles that change in every namespace, and what it cannot read", async () => {
