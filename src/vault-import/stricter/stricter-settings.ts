@@ -178,6 +178,14 @@ export const STRICTER_SETTINGS: readonly StricterSetting[] = [
   {
     mounts: ["secret/database"],
     path: "config/",
+    effect: (config, { isImport }) =>
+      isImport &&
+      config.plugin_name === "mongodb-database-plugin" &&
+      "Coffer needs MongoDB 4.4 or later. Upgrade an older server first, or its leases cannot be revoked",
+  },
+  {
+    mounts: ["secret/database"],
+    path: "config/",
     effect: (config) =>
       placeholders({ root_rotation_statements: config.root_credentials_rotate_statements }, {}, config),
   },

@@ -47,7 +47,9 @@ export async function readDriverSettings({ url, options }: DriverPlace): Promise
   const { resolveSRVRecord } = (await load("connection_string")) as {
     resolveSRVRecord(options: object): Promise<readonly HostAddress[]>;
   };
-  return { ...(settings as DriverSettings), hosts: await resolveSRVRecord(settings) };
+  // This also applies the TXT record's options to the settings.
+  const hosts = await resolveSRVRecord(settings);
+  return { ...(settings as DriverSettings), hosts };
 }
 
 export async function driverOptionNames(): Promise<string[]> {
