@@ -29,7 +29,7 @@ export async function openClient(
     return new VaultClient({
       ...options,
       onHeld,
-      token: token === "with token" ? await tokenOf(terminal) : undefined,
+      token: token === "with token" ? await tokenOf(terminal, flags) : undefined,
       transport: await dryRunTransport(flags),
     });
   } catch (error) {
@@ -150,11 +150,11 @@ function notParsed(environment: Environment, name: string, expected: string): Cl
   );
 }
 
-async function tokenOf(terminal: Terminal): Promise<Secret | undefined> {
+async function tokenOf(terminal: Terminal, flags: SharedFlags): Promise<Secret | undefined> {
   const fromEnvironment = setting(terminal.environment, "TOKEN");
   if (fromEnvironment !== undefined) return Secret.ofText(checked(fromEnvironment));
   const { openTokenHelper } = await import("./token-helper.ts");
-  const stored = await (await openTokenHelper(terminal)).get();
+  const stored = await (await openTokenHelper(terminal, flags.address)).get();
   return stored === undefined ? undefined : Secret.ofText(checked(stored));
 }
 

@@ -16,12 +16,15 @@ export interface TokenHelper {
   erase(): Promise<void>;
 }
 
-/** @throws CliError (exit 2) when the configuration file is wrong */
-export async function openTokenHelper(terminal: Terminal): Promise<TokenHelper> {
+/**
+ * @param address from `-address`. A helper may keep one token per server
+ * @throws CliError (exit 2) when the configuration file is wrong
+ */
+export async function openTokenHelper(terminal: Terminal, address?: string): Promise<TokenHelper> {
   const { environment, homeDirectory } = terminal;
   const configPath = setting(environment, "CONFIG_PATH") ?? join(homeDirectory, ".vault");
   const program = await helperProgram(configPath, homeDirectory);
-  if (program !== undefined) return new ExternalTokenHelper(program);
+  if (program !== undefined) return new ExternalTokenHelper(program, address);
   const path = setting(environment, "TOKEN_PATH") ?? join(homeDirectory, ".vault-token");
   return new TokenFile(path, (line) => terminal.err(`${line}\n`));
 }
@@ -99,10 +102,12 @@ const MAX_RESPONSE_BYTES = 1024 * 1024;
 /** A program that is called with `get`, `store` or `erase`; the token goes over its stdin and stdout. */
 class ExternalTokenHelper implements TokenHelper {
   readonly path: string;
+  readonly #environment: NodeJS.ProcessEnv;
 
   /** @param path of the program; not a shell command */
-  constructor(path: string) {
+  constructor(path: string, address: string | undefined) {
     this.path = path;
+    this.#environment = { ...process.env, ...(address && { VAULT_ADDR: address, BAO_ADDR: address }) };
   }
 
   async get(): Promise<string | undefined> {
@@ -124,7 +129,7 @@ class ExternalTokenHelper implements TokenHelper {
       const child = execFile(
         this.path,
         [operation],
-        { maxBuffer: MAX_RESPONSE_BYTES },
+        { maxBuffer: MAX_RESPONSE_BYTES, env: this.#environment },
         (error, stdout, stderr) => {
           if (error === null) resolve(stdout);
           else

@@ -1,7 +1,6 @@
 // Prints the results of commands in the format of -format and -field.
 
 import type { FlagSet } from "#lib/base/flags/flag.ts";
-import { limitWarningsIn } from "#lib/base/list-pages.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { isJsonObject, type Json, type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import type { Call, OutputFormat } from "../call.ts";
@@ -17,7 +16,7 @@ type Order = "sorted" | "fixed";
 export async function printEnvelope(call: AnyCall, envelope: Envelope): Promise<undefined> {
   if (call.field !== undefined) {
     const { fieldValue } = await import("./envelope-fields.ts");
-    printWarnings(call, limitWarningsIn(envelope.warnings));
+    printWarnings(call, envelope.warnings);
     return await printField(call, fieldValue(envelope, call.field), call.field);
   }
   if (call.format !== "table") {

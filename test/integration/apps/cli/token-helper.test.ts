@@ -128,3 +128,12 @@ test("when the token cannot be kept, it is shown and the exit code says so", asy
   assert.match(run.stderr, /^Error storing token: /);
   assert.match(run.stdout, /token +s\.new/);
 });
+
+test("a token helper gets the address of -address", async (t) => {
+  const home = await aHome(t);
+  await using vault = await FakeVault.start(() => lookup);
+  await writeFile(join(home, "helper"), '#!/bin/sh\necho "for-$VAULT_ADDR"\n', { mode: 0o700 });
+  await writeFile(join(home, ".vault"), 'token_helper = "~/helper"\n');
+  await runCommand(`token lookup -address=${vault.address}`, { homeDirectory: home });
+  assert.equal(vault.requests[0]?.headers["x-vault-token"], `for-${vault.address}`);
+});

@@ -117,8 +117,10 @@ export async function findStorage(
     return { ...source, storageType: type, data: () => withKeepalives(source.data()) };
   }
   const known = [...Object.keys(STORAGES), "raft", "file"].join(", ");
+  const program =
+    type === "pebbledb" ? "`bao operator migrate`" : "the old server's `operator migrate` command";
   throw new CliError(
-    `The storage "${type}" cannot be read, only ${known}: copy it into one of these with the old server's \`operator migrate\` command`,
+    `The storage "${type}" cannot be read, only ${known}: copy it into one of these with ${program}`,
   );
 }
 

@@ -123,7 +123,7 @@ async function printMfa(call: Call<FlagSet>, envelope: Envelope): Promise<undefi
 async function storeToken(call: Call<FlagSet>, token: string): Promise<"kept" | "failed"> {
   const { openTokenHelper } = await import("../../token-helper.ts");
   try {
-    await (await openTokenHelper(call.terminal)).store(token);
+    await (await openTokenHelper(call.terminal, call.shared.address)).store(token);
     return "kept";
   } catch (error) {
     call.warn(`Error storing token: ${error instanceof Error ? error.message : error}`);
