@@ -49,6 +49,7 @@ interface Server {
   readonly lost: string[];
   readonly unleased: string[];
   problem?: string;
+  listingRejection?: string;
   isMute?: true;
 }
 
@@ -114,7 +115,7 @@ export class AccountComparison {
       return names && new Set(names);
     } catch (error) {
       if (error instanceof EgressError) server.problem = error.message;
-      else rejectionIn(error);
+      else server.listingRejection = rejectionIn(error);
       return undefined;
     }
   }
@@ -211,7 +212,8 @@ function note(server: Server, lease: StoredLease): void {
 }
 
 function reportOf(server: Server): ComparedAccounts {
-  const { mount, connection, leases, compared, lost, unleased, names, problem, isMute } = server;
+  const { mount, connection, leases, compared, lost, unleased, names, problem, listingRejection, isMute } =
+    server;
   return {
     mount: pathFromRoot(mount.entry),
     connection: connection.connection,
@@ -220,6 +222,7 @@ function reportOf(server: Server): ComparedAccounts {
     lost: someOf(lost),
     ...(names && { unleased: someOf(unleased) }),
     ...(problem !== undefined && { problem }),
+    ...(listingRejection !== undefined && { listingRejection }),
     ...(isMute && { isMute }),
   };
 }

@@ -14,6 +14,8 @@ export interface ComparedAccounts {
   readonly unleased?: Found;
   /** Why the comparison is incomplete: the system's error, or a timeout. */
   readonly problem?: string;
+  /** Why the system did not let Coffer list its accounts. */
+  readonly listingRejection?: string;
   /** The system offers no way to check whether an account exists. */
   readonly isMute?: true;
 }

@@ -200,7 +200,7 @@ function ofCluster(facts: ClusterFacts): readonly Check[] {
 }
 
 function ofAccounts(at: ComparedAccounts): readonly Check[] {
-  const { mount, connection, leases, lost, unleased, problem, isMute } = at;
+  const { mount, connection, leases, lost, unleased, problem, listingRejection, isMute } = at;
   const name = `${mount} ${connection}`;
   const checks: Check[] = [];
   if (lost.count > 0) {
@@ -216,6 +216,10 @@ function ofAccounts(at: ComparedAccounts): readonly Check[] {
   if (problem !== undefined && leases > 0) {
     const advice = "Check that the external system is running and that the mount's configuration is correct.";
     checks.push(found("warn", name, `its accounts were not compared with leases: ${problem}`, advice));
+  }
+  if (listingRejection !== undefined && problem === undefined && !isMute) {
+    const message = `accounts without a lease were not looked for: ${listingRejection}`;
+    checks.push(found("skipped", name, message, "Allow the mount's own account to list accounts."));
   }
   if (isMute) {
     const advice = "Check manually that each account has a lease: vault list sys/leases/lookup/…";

@@ -163,6 +163,7 @@ test("leases without accounts, and accounts without leases, are named, and a ser
     { ...well, unleased: { count: 12, first: ["v-1", "v-2"] } },
     { ...well, compared: 0, problem: "the server did not respond within 30 s" },
     { ...well, leases: 0, compared: 0, problem: "nobody misses a server without leases" },
+    { ...well, listingRejection: "403" },
     { ...well, connection: "plugin", compared: 0, isMute: true as const },
   ];
   const reports = { one: HEALTHY, two: HEALTHY, three: HEALTHY };
@@ -173,6 +174,7 @@ test("leases without accounts, and accounts without leases, are named, and a ser
       "warn database/ main: leases whose accounts no longer exist: database/creds/reader/a",
       "warn database/ main: accounts without a lease, which will never be revoked: v-1, v-2 and 10 more",
       "warn database/ main: its accounts were not compared with leases: the server did not respond within 30 s",
+      "skipped database/ main: accounts without a lease were not looked for: 403",
       "skipped database/ plugin: it cannot list its accounts",
     ],
   );
