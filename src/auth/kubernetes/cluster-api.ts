@@ -1,5 +1,6 @@
 // Calls of the cluster's API: TokenReview, and the metadata of namespaces and service accounts.
 
+import { unthrottled } from "#lib/base/throttling.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import {
@@ -108,7 +109,12 @@ export class ClusterApi {
       return this.#unchecked("no_reviewer", "the mount has no token reviewer", "set token_reviewer_jwt");
     let response: EgressResponse;
     try {
-      response = await this.#getUntil(await this.#requestTo(path, bearer), signal);
+      const request = await this.#requestTo(path, bearer);
+      response = await unthrottled(
+        () => this.#getUntil(request, signal),
+        ({ retryAfter }) => retryAfter,
+        signal,
+      );
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
       return this.#unchecked("unavailable", error.message, REMEDY_FOR_OUTAGE);
@@ -173,7 +179,10 @@ export class ClusterApi {
   async #ask(request: EgressRequest): Promise<EgressResponse> {
     const { egress, rejections, role } = this.#options;
     try {
-      return await egress.request(request);
+      return await unthrottled(
+        () => egress.request(request),
+        ({ retryAfter }) => retryAfter,
+      );
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
       if (error.failure !== "untrusted") throw this.#failed(error.message, REMEDY_FOR_OUTAGE);

@@ -124,7 +124,18 @@ export class MountEgress implements Egress {
 
   async request({ body, ...request }: EgressRequest): Promise<EgressResponse> {
     const response = await this.exchange({ ...request, ...(body !== undefined && { body: utf8(body) }) });
-    return { status: response.status, text: utf8Text(response.bytes), contentType: contentTypeOf(response) };
+    const {
+      status,
+      bytes,
+      headers: { "retry-after": retryAfter },
+    } = response;
+    const contentType = contentTypeOf(response);
+    return {
+      status,
+      text: utf8Text(bytes),
+      contentType,
+      ...(retryAfter && { retryAfter: String(retryAfter) }),
+    };
   }
 
   exchange(request: EgressExchangeRequest): Promise<EgressExchangeResponse> {

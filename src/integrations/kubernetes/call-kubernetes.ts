@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { type Agent, type RequestOptions, request } from "node:https";
 import { join } from "node:path";
+import { unthrottled } from "#lib/base/throttling.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
 
 export interface KubernetesEndpoint {
@@ -88,30 +89,38 @@ export async function openKubernetes(
   const [token, ca] = await Promise.all(
     ["token", "ca.crt"].map((file) => readFile(join(serviceAccount, file), "utf8")),
   );
-  const incoming = await exchange(
-    {
-      host,
-      port,
-      method,
-      path,
-      ...trustOnly(ca ?? ""),
-      agent: connections,
-      signal,
-      headers: {
-        Authorization: `Bearer ${token?.trim()}`,
-        Accept: call.accept ?? "application/json",
-        ...(body !== undefined && {
-          "Content-Type":
-            call.contentType ?? (method === "PATCH" ? "application/json-patch+json" : "application/json"),
-          "Content-Length": String(Buffer.byteLength(body)),
-        }),
-      },
+  const options: RequestOptions = {
+    host,
+    port,
+    method,
+    path,
+    ...trustOnly(ca ?? ""),
+    agent: connections,
+    signal,
+    headers: {
+      Authorization: `Bearer ${token?.trim()}`,
+      Accept: call.accept ?? "application/json",
+      ...(body !== undefined && {
+        "Content-Type":
+          call.contentType ?? (method === "PATCH" ? "application/json-patch+json" : "application/json"),
+        "Content-Length": String(Buffer.byteLength(body)),
+      }),
     },
-    body,
+  };
+  const send = async (): Promise<{ status: number; incoming: IncomingMessage; reason?: string }> => {
+    const incoming = await exchange(options, body);
+    const { statusCode: status = 0 } = incoming;
+    return status >= 200 && status < 300
+      ? { status, incoming }
+      : { status, incoming, reason: reasonIn(await textOf(incoming)) };
+  };
+  const { status, incoming, reason } = await unthrottled(
+    send,
+    ({ incoming }) => incoming.headers["retry-after"],
+    signal,
   );
-  const { statusCode: status = 0 } = incoming;
-  if (status >= 200 && status < 300) return incoming;
-  throw new KubernetesError(status, reasonIn(await textOf(incoming)));
+  if (reason === undefined) return incoming;
+  throw new KubernetesError(status, reason);
 }
 
 function exchange(options: RequestOptions, body: string | undefined): Promise<IncomingMessage> {

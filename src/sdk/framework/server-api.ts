@@ -1,6 +1,7 @@
 // Calls the JSON admin APIs of external systems during an external call, and reports their error messages.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { unthrottled } from "#lib/base/throttling.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import {
@@ -62,7 +63,11 @@ export async function callApi(
     isUnverified,
     signal,
   };
-  const response = await egress.exchange(request).finally(() => sent?.fill(0));
+  const response = await unthrottled(
+    () => egress.exchange(request),
+    (throttled) => throttled.headers["retry-after"],
+    signal,
+  ).finally(() => sent?.fill(0));
   const text = utf8Text(response.bytes);
   response.bytes.fill(0);
   const json = jsonIn(text);

@@ -43,6 +43,8 @@ export interface EgressResponse {
   readonly text: string;
   /** The media type, lowercase and without parameters; "" if absent. */
   readonly contentType: string;
+  /** The header of that name. */
+  readonly retryAfter?: string;
 }
 
 /** A request that carries secrets: bytes can be wiped, strings cannot. */

@@ -21,8 +21,8 @@ import type { ResourceCall, SourceResponse } from "./sources/source.ts";
 import { type SyncedResource, syncedResource } from "./synced-resource.ts";
 import { finalize, needsFinalizer } from "./target/finalize.ts";
 import type { Reporter } from "./target/report.ts";
-import { type Outcome, SYNCED, secretMac } from "./target/resource-status.ts";
-import { restartWorkloads } from "./target/restart-workloads.ts";
+import { type Outcome, secretMac } from "./target/resource-status.ts";
+import { PendingRestarts } from "./target/restart-workloads.ts";
 import { targetOf } from "./target/target-of.ts";
 import { removeSecret, writeSecret } from "./target/write-secret.ts";
 
@@ -62,6 +62,7 @@ export class SyncWorker implements Disposable {
   readonly #backoff = new Backoff(FIRST_WAIT_MS, MAX_WAIT_MS);
   readonly #logins: ResourceLogins;
   readonly #sources: SourceSecrets;
+  readonly #restarts: PendingRestarts;
   #latest: KubernetesObject;
   /** Paths on the server whose events start a sync. */
   #paths: ReadonlySet<string> = new Set();
@@ -92,6 +93,7 @@ export class SyncWorker implements Disposable {
     );
     const onChange = () => this.requestSync();
     this.#sources = new SourceSecrets({ client: tools.cluster, logger: tools.logger, onChange });
+    this.#restarts = new PendingRestarts(first);
     this.#latest = first;
     this.requestSync();
   }
@@ -188,8 +190,7 @@ export class SyncWorker implements Disposable {
       if (outcome) await reporter.report(kind, owner, outcome);
       this.#unreported = undefined;
       this.#hasFailed = false;
-      this.#backoff.reset();
-      return resyncAfterMs;
+      return this.#waitAfterSuccess(resyncAfterMs);
     } catch (error) {
       // A disposed worker's logins are closed, so errors are expected.
       if (this.#hasEnded) return undefined;
@@ -206,6 +207,12 @@ export class SyncWorker implements Disposable {
       logger[isNew ? "warn" : "debug"](what, facts);
       return waitMs;
     }
+  }
+
+  #waitAfterSuccess(resyncAfterMs: number | undefined): number | undefined {
+    if (this.#restarts.isPending) return Math.min(this.#backoff.next(), resyncAfterMs ?? MAX_WAIT_MS);
+    this.#backoff.reset();
+    return resyncAfterMs;
   }
 
   /** The resource with its latest status. Without that, a certificate would be issued again. */
@@ -290,7 +297,7 @@ export class SyncWorker implements Disposable {
       const message = "The secret was deleted on the server, and so was the Secret";
       return { outcome: { isSuccess: true, reason: "SecretDeleted", message } };
     }
-    if (data === undefined) return {};
+    if (data === undefined) return this.#restarts.isPending ? { outcome: await this.#restart(owner) } : {};
     const { cluster, reporter } = this.#tools;
     const target = { ...targetOf(owner), ...parts };
     const labels = { ...target.labels, ...targetOf(owner).ownLabels };
@@ -299,23 +306,20 @@ export class SyncWorker implements Disposable {
     // Removes Secrets that the resource created under an earlier name.
     for (const name of this.#tools.secretsOf(owner))
       if (name !== target.name) await removeSecret(cluster, owner, name);
-    const restarts =
-      (owner.spec.rolloutRestartTargets ?? []).length > 0 && owner.spec.hmacSecretData !== false;
-    if (written.hasChanged && !written.isNew && restarts) {
-      await restartWorkloads(cluster, owner).then(
-        () =>
-          reporter.event(owner, {
-            isSuccess: true,
-            reason: "RolloutRestartTriggered",
-            message: "Workloads were restarted",
-          }),
-        (error: unknown) => reporter.event(owner, failureOf(error)),
-      );
-    }
-    // The old credentials expire anyway, so a failure is no reason to create new ones.
-    await endReplaced?.().catch((error: unknown) => reporter.event(owner, failureOf(error)));
+    if (written.hasChanged && !written.isNew) this.#restarts.addAll(owner);
+    const synced = await this.#restart(owner);
+    // The old credentials expire anyway. So a failure is no reason to create new ones, and they stay valid for
+    // a workload that was not restarted.
+    if (!this.#restarts.isPending)
+      await endReplaced?.().catch((error: unknown) => reporter.event(owner, failureOf(error)));
     const facts = { ...status, ...secretMac(owner, written.hasChanged) };
-    return { outcome: { ...SYNCED, ...(Object.keys(facts).length > 0 && { status: facts }) } };
+    return { outcome: { ...synced, ...(Object.keys(facts).length > 0 && { status: facts }) } };
+  }
+
+  async #restart(owner: KubernetesObject): Promise<Outcome> {
+    const event = await this.#restarts.run(this.#tools.cluster, owner);
+    if (event) await this.#tools.reporter.event(owner, event);
+    return this.#restarts.syncOutcome;
   }
 }
 
@@ -336,7 +340,7 @@ function secretNameOf({ spec, metadata }: KubernetesObject): string {
 /** Whether a server was unreachable or busy. Other errors need a change by the user. */
 function isOutage(error: unknown): boolean {
   if (error instanceof ApiError) return error.status >= 500 || error.isMisrouted;
-  if (error instanceof KubernetesError) return error.status >= 500;
+  if (error instanceof KubernetesError) return error.status >= 500 || error.status === 429;
   return !(error instanceof Rejection || error instanceof TemplateError);
 }
 

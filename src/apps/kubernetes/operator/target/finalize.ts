@@ -57,28 +57,36 @@ export async function finalize({ cluster, owner, path, cleanUp, logger }: Ending
   const { finalizers = [], namespace = "", name, resourceVersion } = metadata;
   const own = FINALIZERS[kind] ?? "";
   if (!finalizers.includes(own)) return;
-  try {
-    await cleanUp();
-  } catch (error) {
-    // A permanent failure must not block the deletion of the resource and its namespace.
-    if (!isPermanent(error)) throw error;
-    const reason = reasonInOneLine(error);
-    logger.warn("could not clean up on the server after a deleted resource", { namespace, name, reason });
-  }
-  if (kind === "VaultPKISecret" && spec.clear === true && spec.destination?.create !== true) {
-    const present = await cluster.secret(namespace, spec.destination.name);
-    if (present)
-      await cluster.replace(secretPath(namespace, spec.destination.name), { ...present, data: {} });
+  const clears = kind === "VaultPKISecret" && spec.clear === true && spec.destination?.create !== true;
+  for (const step of [cleanUp, async () => clears && clear(cluster, namespace, spec.destination.name)]) {
+    try {
+      await step();
+    } catch (error) {
+      // A permanent failure must not block the deletion of the resource and its namespace.
+      if (!isPermanent(error)) throw error;
+      logger.warn("could not clean up after a deleted resource", {
+        namespace,
+        name,
+        reason: reasonInOneLine(error),
+      });
+    }
   }
   // With its version, since the list may have changed meanwhile.
   const others = finalizers.filter((one) => one !== own);
   await cluster.merge(path, { metadata: { resourceVersion, finalizers: others } });
 }
 
+async function clear(cluster: ClusterClient, namespace: string, name: string): Promise<void> {
+  const present = await cluster.secret(namespace, name);
+  // The API requires these keys in a TLS Secret.
+  const data = present?.type === "kubernetes.io/tls" ? { "tls.crt": "", "tls.key": "" } : {};
+  if (present) await cluster.replace(secretPath(namespace, name), { ...present, data });
+}
+
 /** As when the login's account was deleted with the namespace. */
 function isPermanent(error: unknown): boolean {
   if (error instanceof ApiError) return !error.isTemporary;
-  if (error instanceof KubernetesError) return !isTemporary(error.status);
+  if (error instanceof KubernetesError) return !isTemporary(error.status) && error.status !== 409;
   return error instanceof Rejection;
 }
 

@@ -1,7 +1,9 @@
 // Restarts the workloads that do not notice a changed Secret, as `kubectl rollout restart` does.
+
+import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import type { ClusterClient, KubernetesObject } from "../cluster/objects.ts";
 import { Rejection } from "../rejection.ts";
-import { nowText } from "./resource-status.ts";
+import { nowText, type Outcome, SYNCED } from "./resource-status.ts";
 
 interface Workload {
   readonly kind: string;
@@ -14,23 +16,66 @@ const APPS: Readonly<Record<string, string>> = {
   StatefulSet: "statefulsets",
 };
 const RESTARTED_AT = "vso.secrets.hashicorp.com/restartedAt";
+const PENDING = "RolloutRestartPending";
 
-/** Continues after a failure. @throws Rejection with all reasons */
-export async function restartWorkloads(
-  cluster: ClusterClient,
-  { metadata, spec }: KubernetesObject,
-): Promise<void> {
-  const workloads: readonly Workload[] = spec.rolloutRestartTargets ?? [];
-  const now = nowText();
-  const restarts = await Promise.allSettled(
-    workloads.map(({ kind, name }) =>
-      restart(cluster, { kind, name, namespace: metadata.namespace ?? "" }, now),
-    ),
-  );
-  const reasons = restarts.flatMap((one) =>
-    one.status === "rejected" ? [(one.reason as Error).message] : [],
-  );
-  if (reasons.length > 0) throw new Rejection("RolloutRestartFailed", reasons.join("; "));
+/** The workloads of one resource that still run with an older Secret. */
+export class PendingRestarts {
+  readonly #keys = new Set<string>();
+  #reasons = "";
+
+  /** The resource's status tells what an earlier operator left undone. */
+  constructor(owner: KubernetesObject) {
+    const conditions: readonly { readonly reason?: string }[] = owner.status?.conditions ?? [];
+    if (conditions.some(({ reason }) => reason === PENDING)) this.addAll(owner);
+  }
+
+  get isPending(): boolean {
+    return this.#keys.size > 0;
+  }
+
+  /** The Secret itself is in sync. A failure would make the next sync issue new credentials. */
+  get syncOutcome(): Outcome {
+    if (!this.isPending) return SYNCED;
+    return {
+      ...SYNCED,
+      reason: PENDING,
+      message: `${SYNCED.message}, but a restart is pending: ${this.#reasons}`,
+    };
+  }
+
+  addAll(owner: KubernetesObject): void {
+    for (const workload of workloadsOf(owner)) this.#keys.add(keyOf(workload));
+  }
+
+  /** Tries each pending restart once. Never rejects. @returns the event to report */
+  async run(cluster: ClusterClient, owner: KubernetesObject): Promise<Outcome | undefined> {
+    const due = workloadsOf(owner).filter((workload) => this.#keys.has(keyOf(workload)));
+    const [namespace, now] = [owner.metadata.namespace ?? "", nowText()];
+    const reasons: string[] = [];
+    this.#keys.clear();
+    for (const workload of due)
+      await restart(cluster, { ...workload, namespace }, now).catch((error: Error) => {
+        reasons.push(error.message);
+        const isAbsent =
+          error instanceof Rejection || (error instanceof KubernetesError && error.status === 404);
+        if (!isAbsent) this.#keys.add(keyOf(workload));
+      });
+    const message = reasons.join("; ");
+    const isRepeated = this.isPending && message === this.#reasons;
+    this.#reasons = this.isPending ? message : "";
+    if (due.length === 0 || isRepeated) return undefined;
+    return message
+      ? { isSuccess: false, reason: "RolloutRestartFailed", message }
+      : { isSuccess: true, reason: "RolloutRestartTriggered", message: "Workloads were restarted" };
+  }
+}
+
+function workloadsOf({ spec = {} }: KubernetesObject): readonly Workload[] {
+  return spec.hmacSecretData === false ? [] : (spec.rolloutRestartTargets ?? []);
+}
+
+function keyOf({ kind, name }: Workload): string {
+  return `${kind}/${name}`;
 }
 
 async function restart(
@@ -44,7 +89,8 @@ async function restart(
     return cluster.merge(path, { spec: { restartAt: now } });
   }
   const plural = APPS[kind];
-  if (plural === undefined) throw new Error(`the kind "${kind}" cannot be restarted`);
+  if (plural === undefined)
+    throw new Rejection("RolloutRestartFailed", `the kind "${kind}" cannot be restarted`);
   const annotations = { [RESTARTED_AT]: now };
   await cluster.merge(`/apis/apps/v1/${place}/${plural}/${encodeURIComponent(name)}`, {
     spec: { template: { metadata: { annotations } } },

@@ -34,7 +34,7 @@ export async function writeSecret(
   for (let attempt = 1; ; attempt++) {
     const present = await cluster.secret(namespace, target.name);
     try {
-      if (!present) return await create(cluster, owner, target, data);
+      if (!present) return await create(cluster, { owner, target, data });
       return await update(cluster, { owner, target, data, present });
     } catch (error) {
       // A concurrent change.
@@ -56,9 +56,8 @@ export async function removeSecret(
 
 async function create(
   cluster: ClusterClient,
-  owner: KubernetesObject,
-  target: Target,
-  data: SecretData,
+  { owner, target, data }: Omit<Update, "present">,
+  query = "",
 ): Promise<WrittenSecret> {
   if (target.policy === "fill" || target.policy === "merge") {
     throw new Rejection(
@@ -72,7 +71,7 @@ async function create(
     annotations: target.annotations,
     ownerReferences: target.policy === "leave" ? [] : [referenceTo(owner)],
   };
-  const made = await cluster.create<SecretObject>(managedPath(owner), {
+  const made = await cluster.create<SecretObject>(managedPath(owner) + query, {
     ...SECRET,
     metadata,
     type: target.type ?? "Opaque",
@@ -116,9 +115,12 @@ async function update(cluster: ClusterClient, change: Update): Promise<WrittenSe
   if (!hasChanged && hasType && isSealed && JSON.stringify(next) === JSON.stringify(metadata))
     return { hasChanged, isNew: false, resourceVersion: metadata.resourceVersion ?? "" };
   if (!hasType) {
-    // The API does not allow changes of the type.
+    // The API does not allow changes of the type. It validates a new Secret before it finds the name taken.
+    await create(cluster, change, "&dryRun=All").catch((error: unknown) => {
+      if (!(error instanceof KubernetesError && error.status === 409)) throw error;
+    });
     await cluster.delete(secretPath(namespace, target.name));
-    return { ...(await create(cluster, owner, target, data)), hasChanged, isNew: false };
+    return { ...(await create(cluster, change)), hasChanged, isNew: false };
   }
   const written = await cluster.replace<SecretObject>(managedPath(owner, target.name), {
     ...present,

@@ -172,3 +172,14 @@ test("a ClusterExternalSecret says that it is not supported", async () => {
   const shown = () => stage.cluster.objects.get(path)?.status?.conditions?.[0]?.message;
   assert.match(await until("its status", shown), /not supported: create an ExternalSecret in each namespace/);
 });
+
+test("a Secret stays if Kubernetes would reject its replacement of another type", async () => {
+  await using stage = await OperatorStage.start();
+  stage.cluster.fault = ({ method, path }) =>
+    method === "POST" && path === SECRETS ? [422, "data[tls.crt]: Required value"] : undefined;
+  stage.addResource("db", { target: { template: { type: "kubernetes.io/tls" } } });
+  await until("the rejection", () =>
+    JSON.stringify(stage.cluster.objects.get(`${RESOURCES}/db`)).includes("422"),
+  );
+  assert.ok(stage.cluster.objects.has(`${SECRETS}/db`));
+});

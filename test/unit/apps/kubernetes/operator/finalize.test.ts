@@ -41,3 +41,23 @@ test("a busy API delays the end of a resource, a deleted account does not", asyn
   await end(404);
   assert.deepEqual(api.objects.get(PATH)?.metadata.finalizers, []);
 });
+
+test("clearing a TLS Secret keeps the keys that Kubernetes requires", async () => {
+  await using api = await FakeResources.start();
+  const secret = "/api/v1/namespaces/shop/secrets/tls";
+  api.put(secret, {
+    type: "kubernetes.io/tls",
+    data: { "tls.crt": "YQ==", "tls.key": "Yg==", "ca.crt": "Yw==" },
+  });
+  const metadata = { name: "", uid: "", finalizers: ["vaultpkisecrets.secrets.hashicorp.com/finalizer"] };
+  const spec = { clear: true, destination: { name: "tls" } };
+  const owner = api.put(PATH, { kind: "VaultPKISecret", metadata, spec });
+  await finalize({
+    cluster: api.client,
+    owner,
+    path: PATH,
+    cleanUp: async () => {},
+    logger: recordingLogger(),
+  });
+  assert.deepEqual(api.objects.get(secret)?.data, { "tls.crt": "", "tls.key": "" });
+});
