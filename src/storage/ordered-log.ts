@@ -109,6 +109,8 @@ export interface LogRole {
   readonly leader: number;
   /** Why the previous leader's term ended. */
   readonly reason?: string;
+  /** That leader did not hand over. */
+  readonly isLoss?: boolean;
 }
 
 export type AppendOutcome =

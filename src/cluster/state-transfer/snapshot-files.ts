@@ -1,4 +1,5 @@
 // Lists and reads the scheduled snapshots on another member's disk (`Snapshots` in proto/cluster.proto).
+import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { type Server, type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
@@ -53,7 +54,7 @@ async function serve(call: Call, respond: Respond): Promise<void> {
     for await (const message of respond(SnapshotRequest.decode(call.request))) yield Buffer.from(message);
   }
   try {
-    await pipeline(buffers, call, { end: false });
+    await pipeline(buffers, call as Writable, { end: false });
     call.end();
   } catch (error) {
     rejectCall(call, status.UNAVAILABLE, (error as Error).message);

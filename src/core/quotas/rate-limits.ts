@@ -104,7 +104,8 @@ export class RateLimits {
     const rules = this.#options.cache.read(rateLimitsRecord, RATE_LIMITS_KEY).value;
     if (!rules || rules.length === 0) return undefined;
     const { exemptPaths, absoluteExemptPaths } = this.#settings;
-    const isExempt = [...exemptPaths, ...absoluteExemptPaths].some((rule) =>
+    // A limit that is used up must not hide itself from `operator health`.
+    const isExempt = ["sys/conditions", ...exemptPaths, ...absoluteExemptPaths].some((rule) =>
       covers(rule, (request.namespacePath ?? "") + request.path),
     );
     if (isExempt) return undefined;

@@ -76,6 +76,8 @@ export interface SealCondition {
   readonly backends: readonly SealBackend[];
   /** Every seal has wrapped the root key with its newest key. */
   readonly hasWrappedAll: boolean;
+  /** Why the configuration or its key files cannot unseal the node when it starts. */
+  readonly startFault?: string | undefined;
 }
 
 export interface SealBackend {

@@ -6,11 +6,17 @@ import type { NodeRole } from "./ports.ts";
 const VALID_TIMEOUTS = 3;
 const TRANSFERRED = "the leader transferred leadership";
 
+interface Change {
+  readonly reason: string;
+  /** The leader did not hand over. */
+  readonly isLoss: boolean;
+}
+
 export class ChangeReasons {
   readonly #nowMs: () => number;
   readonly #electionMs: () => number;
-  #expected: { readonly reason: string; readonly untilMs: number } | undefined;
-  #last = "no leader was known since this node started";
+  #expected: { readonly change: Change; readonly untilMs: number } | undefined;
+  #last: Change = { reason: "no leader was known since this node started", isLoss: false };
 
   constructor(nowMs: () => number, electionMs: () => number) {
     this.#nowMs = nowMs;
@@ -18,8 +24,9 @@ export class ChangeReasons {
   }
 
   /** Records an event that is likely to end the current leader's term. */
-  expect(reason: string): void {
-    this.#expected = { reason, untilMs: this.#nowMs() + VALID_TIMEOUTS * this.#electionMs() };
+  expect(reason: string, { isLoss = false } = {}): void {
+    const untilMs = this.#nowMs() + VALID_TIMEOUTS * this.#electionMs();
+    this.#expected = { change: { reason, isLoss }, untilMs };
   }
 
   received(message: Message): void {
@@ -28,14 +35,15 @@ export class ChangeReasons {
   }
 
   /** @returns why the last known leader's term ended */
-  explain(before: NodeRole, after: NodeRole): string {
-    if (before.leader !== 0) this.#last = this.#pending ?? this.#unexpected(before, after);
+  explain(before: NodeRole, after: NodeRole): Change {
+    if (before.leader !== 0)
+      this.#last = this.#pending ?? { reason: this.#unexpected(before, after), isLoss: true };
     this.#expected = undefined;
     return this.#last;
   }
 
-  get #pending(): string | undefined {
-    return this.#expected && this.#nowMs() <= this.#expected.untilMs ? this.#expected.reason : undefined;
+  get #pending(): Change | undefined {
+    return this.#expected && this.#nowMs() <= this.#expected.untilMs ? this.#expected.change : undefined;
   }
 
   #unexpected(before: NodeRole, after: NodeRole): string {

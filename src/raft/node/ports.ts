@@ -114,6 +114,8 @@ export interface NodeRole {
   readonly leader: number;
   /** Why the previous leader's term ended. */
   readonly reason?: string;
+  /** That leader did not hand over. */
+  readonly isLoss?: boolean;
 }
 
 /** For an operator's attention: no correct member sends such messages. */

@@ -245,7 +245,7 @@ export class RaftNode {
   peerConnectionLost(peer: number): void {
     this.#time.alert();
     this.#raw.reportUnreachable(peer);
-    if (peer === this.#role.leader) this.#reasons.expect("the leader's process has exited");
+    if (peer === this.#role.leader) this.#reasons.expect("the leader's process has exited", { isLoss: true });
     this.#loss.connectionLost(peer, this.#time.nowMs);
   }
 
@@ -315,12 +315,12 @@ export class RaftNode {
     const leader = softState?.leader ?? this.#role.leader;
     const term = hardState?.term ?? this.#role.term;
     if (softState !== undefined || term !== this.#role.term) {
-      const reason = this.#reasons.explain(this.#role, { role, term, leader });
+      const change = this.#reasons.explain(this.#role, { role, term, leader });
       this.#role = { role, term, leader };
       this.#time.alert();
       this.#maintenance.reset();
       this.#readiness.roleChanged(this.#role);
-      observer.roleChanged({ ...this.#role, reason });
+      observer.roleChanged({ ...this.#role, ...change });
     }
     if (hardState !== undefined && hardState.commit > this.#committed) {
       this.#committed = hardState.commit;

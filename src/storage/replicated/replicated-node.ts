@@ -28,12 +28,13 @@ class StatusPublisher {
   }
 
   /** A new role or term. Either closes the node to proposals. */
-  role({ role, term, leader }: LogRole): void {
+  role({ role, term, leader, isLoss }: LogRole): void {
     const status = this.#status;
     status.set("openTerm", 0);
     status.setRole("follower");
     status.set("term", term);
     status.set("leader", leader);
+    if (isLoss) status.set("termAfterLoss", term);
     if (leader !== 0) status.set("hasKnownLeader", 1);
     if (role === "leader") status.setRole("leader");
     else if (role !== "follower") status.setRole("candidate");

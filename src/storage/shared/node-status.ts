@@ -93,7 +93,7 @@ const CELLS = [
   "awaitsFirstAudit",
   /** 1: this pod runs on its saved configuration, so it is not ready. */
   "usesSavedConfig",
-  /** 1: this pod's configuration files have changed since it read them. */
+  /** 1: this pod's configuration files have changed since it read them. 2: it may not start with them. */
   "hasChangedFiles",
   /** Number of places in which this node fails to record the cluster that it serves. */
   "unwrittenRecords",
@@ -117,6 +117,10 @@ const CELLS = [
   /** Monotonic time of the last rejection because of overload (0: none), and its index in `QUEUE_NAMES`. */
   "refusedAtMs",
   "refusedQueue",
+  /** Monotonic time of the last response with status 5xx or 429; 0: none. */
+  "requestFailedAtMs",
+  /** The last term that began because a leader was lost, rather than by a transfer. */
+  "termAfterLoss",
   /** Grows when a cell of `ANNOUNCED` is written: threads that wait for it are woken. */
   "announcements",
 ] as const;

@@ -103,6 +103,25 @@ test("nothing is reported soon after a rolling restart", async () => {
   await untilHealthy(cluster);
 });
 
+test("a rate limit that is used up is reported, and does not limit the report", async () => {
+  const quota = "/v1/sys/quotas/rate-limit/all";
+  (await world.root.put("/v1/sys/quotas/config", { rate_limit_exempt_paths: ["sys/quotas/*"] })).expect(204);
+  (await world.root.put(quota, { rate: 1, interval: "1h" })).expect(204);
+  const read = () => Promise.all(Array.from({ length: 10 }, () => world.root.get("/v1/sys/mounts")));
+  await read();
+  const { conditions } = await until("the report", async () => {
+    const health = await healthOf(first, cluster.rootToken);
+    return health.conditions.length > 0 && health;
+  });
+  assert.deepEqual(
+    conditions.map(({ name, severity, mount, subject }) => [name, severity, mount, subject]),
+    [["requests-failing", "warn", "sys/", "mounts"]],
+  );
+  (await world.root.delete(quota)).expect(204);
+  await read();
+  await untilHealthy(cluster);
+});
+
 test("a member that hangs is named, and does not hide the others", async () => {
   const [hanging = first, through = first] = await cluster.followers();
   hanging.signal("SIGSTOP");

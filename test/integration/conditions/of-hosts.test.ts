@@ -5,7 +5,7 @@ import { postgresqlMissing } from "#test/databases/postgresql.ts";
 import { hasCommit } from "../../../bench/beside/commit-tree.ts";
 
 const withoutRoot = process.getuid?.() !== 0 && "mounting a volume needs root";
-const withoutRelease = !hasCommit(hosts.WITHOUT_CONDITIONS) && "this clone lacks the release";
+const withoutRelease = !hasCommit(hosts.OLDEST_RELEASE) && "this clone lacks the release";
 
 runTrials(hosts.HostWorld.start, hosts.OF_HOSTS, withoutRoot || missingClocks());
 runTrials(hosts.PeerWorld.start, hosts.OF_SEALS);

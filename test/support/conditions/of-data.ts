@@ -107,16 +107,17 @@ const DROP = 'DROP ROLE "{{name}}"';
 const RETRY_MS = 60_000;
 
 export const OF_DATABASES: Trials<DatabaseWorld> = {
-  async "external-calls-failing"(world) {
+  async "requests-failing"(world) {
     const { root, database } = world;
     await world.lease(DROP);
     await database.kill();
     return {
-      expected: { mount: "db/", subject: "shop" },
+      expected: { mount: "db/", subject: "creds/reader" },
       keep: () => root.get("/v1/db/creds/reader"),
       async remedy() {
         await database.startAgain();
         await until("new credentials", async () => (await root.get("/v1/db/creds/reader")).expect(200));
+        for (let count = 0; count < 20; count++) await root.get("/v1/db/creds/reader");
       },
     };
   },

@@ -82,6 +82,20 @@ export const OF_HOSTS: Trials<HostWorld> = {
     clocks.set("node3", -3600);
     return { remedy: () => ["node2", "node3"].map((name) => clocks.set(name, 0)) };
   },
+  // Last, because the clocks stay ahead.
+  async "leader-unstable"({ cluster, clocks }) {
+    return {
+      async keep() {
+        const leader = await cluster.leader();
+        await leader.end("SIGKILL");
+        await cluster.leader();
+        await leader.start();
+        await cluster.whole();
+      },
+      detectedMs: 60_000,
+      remedy: () => cluster.nodes.map(({ name }) => clocks.set(name, 600)),
+    };
+  },
 };
 
 export class PeerWorld extends HealthyWorld {
@@ -201,11 +215,11 @@ export const OF_SITES: Trials<HealthyWorld> = {
   },
 };
 
-/** The last release without a list of conditions. */
-export const WITHOUT_CONDITIONS = "da8291f";
+/** The oldest release that may be a member. */
+export const OLDEST_RELEASE = "eb205ed";
 
 export class VersionWorld extends HealthyWorld {
-  readonly released = checkOut(WITHOUT_CONDITIONS, join(this.folder, "released"));
+  readonly released = checkOut(OLDEST_RELEASE, join(this.folder, "released"));
 
   static start(): Promise<VersionWorld> {
     return new VersionWorld().start({ nodes: 3 });
@@ -230,5 +244,4 @@ async function rollBackOne({ cluster, released }: VersionWorld): Promise<Caused>
 
 export const OF_VERSIONS: Trials<VersionWorld> = {
   "versions-differ": rollBackOne,
-  "node-unchecked": rollBackOne,
 };

@@ -257,9 +257,10 @@ export const OF_PORTS: Trials<PortWorld> = {
 };
 
 const JOB_STEP = { after: "async #advance(key, transaction) {" };
+const REPORT = { after: "async read(scope) {", when: 'process.env.PLANTED_CRASHES_NODE === "node3"' };
 
 export class CrashWorld extends HealthyWorld {
-  readonly crashes = this.parts.use(new PlantedCrashes([JOB_STEP]));
+  readonly crashes = this.parts.use(new PlantedCrashes([JOB_STEP, REPORT]));
 
   static start(): Promise<CrashWorld> {
     const world = new CrashWorld();
@@ -276,5 +277,16 @@ export const OF_CRASHES: Trials<CrashWorld> = {
     await until("the leader has exited", () => !leader.isRunning);
     crashes.disarm();
     return { through, remedy: () => leader.start() };
+  },
+  async "node-unchecked"({ cluster, crashes }) {
+    crashes.arm(REPORT, "hang");
+    return {
+      expected: { node: "node3" },
+      async remedy() {
+        crashes.disarm();
+        await cluster.node(2).end("SIGKILL");
+        await cluster.node(2).start();
+      },
+    };
   },
 };

@@ -1,5 +1,5 @@
 // Leaves the cluster with lasting troubles, and checks that `operator health` can be trusted about them.
-import type { Action } from "#core/verification/conditions/remedies.ts";
+import type { Action } from "#core/verification/conditions/kinds/condition-kind.ts";
 import { Violation } from "#test/simulation/world/violation.ts";
 import type { Actor } from "./actor.ts";
 import { field } from "./exchange.ts";
@@ -46,7 +46,8 @@ async function readHealth(actor: Actor): Promise<Health[]> {
   return responses.flatMap((response) => {
     if (response.outcome !== "succeeded") return [];
     const incidents = (field(response, "data.conditions") as Listed[]).filter(
-      (one) => one.category !== "setup",
+      // These two describe the past, and say nothing about the next loss.
+      (one) => one.category !== "setup" && one.name !== "leader-unstable" && one.name !== "requests-failing",
     );
     const verdict = field(response, "data.verdict");
     actor.note(

@@ -50,7 +50,12 @@ export async function openSource(options: SourceOptions): Promise<LogSource> {
     statusMemory: data.memory.status,
     threads,
     meters: telemetry.meters,
-    reports: raftReports(logger, telemetry.meters, (member) => context.cluster().nameOf(member)),
+    reports: raftReports(
+      logger,
+      telemetry.meters,
+      (member) => context.cluster().nameOf(member),
+      () => new NodeStatus(data.memory.status).get("removed") === 1,
+    ),
     record: data.record,
     random: randomBelow,
     logClock,

@@ -51,6 +51,17 @@ export function credentialsIn(tree: HclObject): string {
   return JSON.stringify(found);
 }
 
+export function onlySeals(tree: HclObject): HclObject {
+  return { ...tree, items: tree.items.filter((item) => nameOf(item) === "seal") };
+}
+
+export function withoutJoinList(tree: HclObject): HclObject {
+  const items = tree.items
+    .filter((item) => nameOf(item) !== "retry_join")
+    .map((item) => (item.value.kind === "object" ? { ...item, value: withoutJoinList(item.value) } : item));
+  return { ...tree, items };
+}
+
 function nameOf({ keys }: HclItem): string {
   return keys[0].name.toLowerCase();
 }

@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import type { LoadedConfig } from "#config/load-config.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
-import { copyOf, credentialsIn, isSame } from "./config-copy.ts";
+import { copyOf, credentialsIn, isSame, onlySeals, withoutJoinList } from "./config-copy.ts";
 import { planStart, type Saved, whyNotStart } from "./plan-start.ts";
 import { SignedFile } from "./signed-file.ts";
 
@@ -69,7 +69,7 @@ export class ConfigFallback {
 
   /** Reads the files again. If they match what is in effect, as after a rollback, the fallback ends. */
   compareFiles(): FilesState {
-    const files = this.#readFiles();
+    const files = this.readFiles();
     if (!files?.config) return "invalid";
     if (this.#isInEffect(files)) {
       if (this.reason !== undefined) this.noteReload(files);
@@ -78,9 +78,14 @@ export class ConfigFallback {
     return this.#saved && whyNotStart(files, this.#saved) !== undefined ? "failed" : "changed";
   }
 
+  /** The join list is only used by a node without data, so scaling needs no restart. */
   hasChangedFiles(): boolean {
-    const files = this.#readFiles();
-    return files !== undefined && !this.#isInEffect(files);
+    const files = this.readFiles();
+    return files !== undefined && !this.#isInEffect(files, withoutJoinList);
+  }
+
+  hasChangedSeals(files: LoadedConfig): boolean {
+    return !this.#isInEffect(files, onlySeals);
   }
 
   noteFailure(reason: string): void {
@@ -128,7 +133,7 @@ export class ConfigFallback {
   }
 
   /** A node that lacks descriptors to read them must keep running. */
-  #readFiles(): LoadedConfig | undefined {
+  readFiles(): LoadedConfig | undefined {
     try {
       return this.#options.load();
     } catch {
@@ -136,11 +141,10 @@ export class ConfigFallback {
     }
   }
 
-  #isInEffect({ tree }: LoadedConfig): boolean {
-    const inEffect = this.#inEffect;
-    return (
-      inEffect !== undefined && isSame(tree, inEffect) && credentialsIn(tree) === credentialsIn(inEffect)
-    );
+  #isInEffect({ tree }: LoadedConfig, partOf = (all: HclObject) => all): boolean {
+    if (this.#inEffect === undefined) return false;
+    const [files, inEffect] = [partOf(tree), partOf(this.#inEffect)];
+    return isSame(files, inEffect) && credentialsIn(files) === credentialsIn(inEffect);
   }
 
   /** The prefix keeps this text's MAC from being valid for a file. */

@@ -14,6 +14,7 @@ import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
 import type { OwnReport } from "#core/verification/conditions/cluster-report.ts";
 import type { ConditionScope } from "#core/verification/conditions/condition.ts";
+import type { FailingRequests, Tally } from "#core/verification/conditions/request-rules.ts";
 import type { HsmRequest, OperationName, ResponseOf } from "#integrations/pkcs11/token-work.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
@@ -25,7 +26,6 @@ import type { ServedListener } from "../listener-certificates/served-listener.ts
 import type { AuditSettings } from "../main/node-settings.ts";
 import type { NamedProfile } from "../observability/profiling/pprof.ts";
 import type { ProfileRequest, ThreadProfile } from "../observability/profiling/take-profile.ts";
-import type { EndedCall, RecentCalls } from "../observability/recent-calls.ts";
 import type { CollectedReadings } from "../observability/threads/meter-collector.ts";
 import type { ConfirmationHistory } from "../request/forwarding/confirmed-state.ts";
 
@@ -68,8 +68,8 @@ export type MainMethods = QuorumMethods & {
   /** The list of the first request thread. */
   readConditions(scope: ConditionScope): Promise<OwnReport>;
   /** A request thread's call to an external system has ended. */
-  callEnded(call: EndedCall): void;
-  recentCalls(nowMs: number): readonly RecentCalls[];
+  responded(tallies: readonly Tally[]): void;
+  failingRequests(times: { nowMs: number; sinceMs: number }): FailingRequests;
   /** The requests that all threads are serving, by id. */
   collectInFlight(): Promise<JsonObject>;
   /** Worker threads cannot read it. */

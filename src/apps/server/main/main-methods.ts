@@ -40,8 +40,8 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
     ...quorumMethods(() => server.quorum),
     collectReadings: () => observability.collect(),
     readConditions: (scope) => observability.readConditions(scope),
-    callEnded: (call) => observability.calls.add(call),
-    recentCalls: (nowMs) => observability.calls.recent(nowMs),
+    responded: (tallies) => observability.responses.add(tallies),
+    failingRequests: ({ nowMs, sinceMs }) => observability.responses.failing(nowMs, sinceMs),
     collectInFlight: () => observability.collectInFlight(),
     commandLine: () =>
       process.argv.map((word) => word.replace(/^(-+dev-root-token-id=).*/, "$1[redacted]")).join(" "),

@@ -1,5 +1,6 @@
 // This node's auto-unseal seals and their tasks: unsealing, migration, health checks and reloads.
 
+import { statSync } from "node:fs";
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { ReloadOutcome } from "#config/setting-changes.ts";
@@ -9,12 +10,14 @@ import type { SealBackend, SealCondition } from "#core/sealing/node-port.ts";
 import { describeUnwrapFailure } from "#core/sealing/pending-join.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { SealMigration } from "#core/sealing/seal-migration.ts";
+import { SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/seal-records.ts";
 import { type SealedProposal, SealWatch } from "#core/sealing/seal-watch.ts";
 import { openRootKey, type SiteRootKey, wrappedRootKeys } from "#core/sealing/site-root-key.ts";
 import { SiteRootKeyTask } from "#core/sealing/site-root-key-task.ts";
-import type { Logger } from "#lib/base/logger.ts";
+import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
 import { type GaugeReading, gauge, type Labels } from "#lib/metrics/reading.ts";
+import { pathsOf } from "#sdk/framework/secret-location.ts";
 import type { SealMember } from "#seals/seal.ts";
 import { SealSet } from "#seals/seal-set.ts";
 import type { Outcome } from "#storage/consensus.ts";
@@ -57,6 +60,7 @@ export class NodeSeal {
   #unsealer: AutoUnsealer | undefined;
   #watch: SealWatch | undefined;
   #siteRootKey: SiteRootKeyTask | undefined;
+  #startFault: string | undefined;
 
   constructor(options: NodeSealOptions) {
     const { seals, formerSeals, memory } = options;
@@ -79,7 +83,7 @@ export class NodeSeal {
   /** With Shamir's seal there is nothing to check. */
   get condition(): SealCondition {
     const { seal } = this;
-    if (!seal) return { backends: [SHARES], hasWrappedAll: true };
+    if (!seal) return { backends: [SHARES], hasWrappedAll: true, startFault: this.#missingSeal };
     const { store, site, formerSeals } = this.#options;
     const rootKeys = wrappedRootKeys(store, site);
     const isForeign = this.#members.some((member) => member.seal.isForeign);
@@ -102,7 +106,59 @@ export class NodeSeal {
         ...former,
       ],
       hasWrappedAll: isConfirmed && !isForeign && isWrapped,
+      startFault: this.#startFault,
     };
+  }
+
+  get types(): string[] {
+    return this.#members.map(({ seal }) => seal.type);
+  }
+
+  /** Set if the data needs an auto-unseal seal, and the node has none. */
+  get #missingSeal(): string | undefined {
+    try {
+      const stored = this.seal ? undefined : this.#options.store.get(SEAL_CONFIG_KEY);
+      const config = stored && sealConfigRecord.decode(stored.value);
+      if (!config || !this.migration.isUnknown(config)) return undefined;
+      return `the data has a ${config.type} seal, which the node's configuration lacks`;
+    } catch {
+      // Damaged data is reported on its own.
+      return undefined;
+    }
+  }
+
+  noteStartFault(fault: string | undefined): void {
+    if (fault !== undefined && fault !== this.#startFault)
+      this.#options.logger.error("after a restart this node would stay sealed", { reason: fault });
+    this.#startFault = fault;
+  }
+
+  /** A running static seal has its keys in memory, so its health says nothing about their files. Never rejects. */
+  async faultOfKeys({ seals, formerSeals }: ConfiguredSeals): Promise<string | undefined> {
+    const all = [...seals, ...formerSeals];
+    const opened: OpenedSeal[] = [];
+    try {
+      for (const one of all.filter(hasKeyFiles)) opened.push(await openSeal(one, SILENT_LOGGER));
+      const { store, site } = this.#options;
+      const opens = async (members: readonly OpenedSeal[]): Promise<boolean> => {
+        const outcome = await openRootKey(new SealSet(members, pause), store, wrappedRootKeys(store, site));
+        if (outcome.kind === "unwrapped") outcome.secret.wipe();
+        return outcome.kind === "unwrapped";
+      };
+      if (opened.length < all.length || !this.seal) return undefined;
+      // Data that the running keys do not open either has another fault, or no root key yet.
+      const running = this.#members.map((member) => member.opened);
+      const isReplaced = await opens(running)
+        .then(async (does) => does && !(await opens(opened)))
+        .catch(() => false);
+      return isReplaced
+        ? "the static seal's key file now holds a key that does not open the data"
+        : undefined;
+    } catch (error) {
+      return `the static seal's ${(error as Error).message}`;
+    } finally {
+      for (const { seal } of opened) await seal.close();
+    }
   }
 
   /** With several seals, one gauge per seal name. */
@@ -111,14 +167,18 @@ export class NodeSeal {
     const unreachableSeconds = Math.max(0, ...this.#members.map(({ seal }) => seal.unreachableSeconds));
     return [
       gauge("seal.unreachable.time", unreachableSeconds * (this.#options.usesVaultUnits ? 1000 : 1)),
-      ...this.#members.flatMap((member) => member.gauges(isAlone ? {} : { seal: member.name })),
+      ...this.#members.flatMap((member) =>
+        member.gauges(isAlone ? {} : { seal: member.name }, this.#startFault),
+      ),
     ];
   }
 
   /** Unseals the node as soon as possible, and checks the seal from now on. */
   async begin(sealManager: SealManager): Promise<void> {
-    if (!this.seal) return;
     const { memory, logger, site, writeSiteRootKey: write } = this.#options;
+    const reason = this.#missingSeal;
+    if (reason) logger.error("cannot unseal: restore the seal block, and restart the node", { reason });
+    if (!this.seal) return;
     this.#unsealer = new AutoUnsealer({ sealManager, logger, pause });
     const first = this.#unsealer.start();
     const guarding = {
@@ -246,6 +306,15 @@ export class NodeSeal {
   }
 }
 
+/** A pipe can be read only once. */
+function hasKeyFiles({ options }: NamedSeal): boolean {
+  if (options.type !== "static") return false;
+  const paths = pathsOf([options.current.key, options.previous?.key]);
+  return (
+    paths.length > 0 && paths.every((path) => statSync(path, { throwIfNoEntry: false })?.isFile() ?? true)
+  );
+}
+
 interface MemberOptions {
   readonly meter: Meter;
   readonly logger: Logger;
@@ -284,9 +353,9 @@ class NodeSealMember implements SealMember {
     this.opened.reload(options);
   }
 
-  gauges(labels: Labels): GaugeReading[] {
+  gauges(labels: Labels, startFault: string | undefined): GaugeReading[] {
     const ttl = this.opened.tokenTtlSeconds();
-    const healthy = gauge("coffer.seal_healthy", Number(this.seal.isHealthy), labels);
+    const healthy = gauge("coffer.seal_healthy", Number(this.seal.isHealthy && !startFault), labels);
     if (ttl === undefined) return [healthy];
     return [healthy, gauge("coffer.seal_token_ttl_seconds", ttl, labels)];
   }

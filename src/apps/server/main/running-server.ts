@@ -60,6 +60,7 @@ const EXTERNAL_CALLS_MS = 5000;
 export class RunningServer {
   readonly status: NodeStatus;
   readonly cluster: NodeCluster;
+  readonly seal: NodeSeal;
   readonly sealManager: SealManager;
   /** Replaced by SIGHUP. */
   kmsLibraries: readonly KmsLibrary[];
@@ -69,6 +70,7 @@ export class RunningServer {
     this.kmsLibraries = kmsLibraries;
     this.status = new NodeStatus(parts.memory.status);
     this.cluster = parts.cluster;
+    this.seal = parts.seal;
     this.sealManager = parts.sealManager;
     this.#parts = parts;
     parts.disk.started();

@@ -96,7 +96,7 @@ export function assemble(options: AssembleOptions): ServerServices {
   const tokensOf = identityTokens(thread, oidcOptions(options, identity));
   const routing = { mounts, router, jobs };
   const measuring = (externalCalls: ExternalCallRunner) =>
-    options.telemetry.instruments.externalCalls(options.calls?.watching(externalCalls) ?? externalCalls);
+    options.telemetry.instruments.externalCalls(externalCalls);
   const clusterId = () => options.members.ids?.clusterId;
   const lastFailover = () => options.members.ids?.replaced?.at(-1);
   const effectServices = createEffectServices(thread, { ...routing, clusterId, lastFailover, measuring });
@@ -219,7 +219,6 @@ function declaredPaths(
 
 interface ContextSources {
   data: AssembleOptions["data"];
-  calls?: AssembleOptions["calls"];
   thread: CoreResources;
   mounts: Mounts;
   passwords: PasswordPolicies;
@@ -237,11 +236,10 @@ function databasePrograms(plugins: PluginRegistry, port: PluginPort): DatabasePr
 }
 
 function mountContext(
-  { data, thread, calls, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
+  { data, thread, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
   entry: MountEntry,
 ): MountContext {
   const egress = new MountEgress({ proxy: PROXY, ...thread.outbound });
-  if (entry.kind === "auth") calls?.watchDirectory(egress, entry);
   const { pause, clock } = thread;
   const { namespace } = storedAt(entry);
   const wallMs = () => clock.wallMs();

@@ -20,6 +20,7 @@ import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { UpgradeOptions } from "#lib/http/upgrade.ts";
 import type { ServedListener as ListenerConfig } from "../listener-certificates/served-listener.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
+import type { ResponseWatch } from "./conditions/response-watch.ts";
 import { rootRoutes } from "./config-clients/root-routes.ts";
 import type { ListenerAccess } from "./listener-access.ts";
 import { ListenerTls } from "./listener-tls.ts";
@@ -28,6 +29,7 @@ import { UI_PATH, type WebUi } from "./web-ui.ts";
 
 export interface ListenerSetOptions {
   listeners: readonly ListenerConfig[];
+  responses: Pick<ResponseWatch, "watch">;
   /** The contents of their TLS files when the server started, by `placeOf`. */
   startTls: ReadonlyMap<string, TlsOptions>;
   /** Sockets cannot be shared by threads, so one of them serves them. */
@@ -205,7 +207,7 @@ class RunningListener {
   }
 
   #makeApi(config: ListenerConfig): VaultApi {
-    const { handler, paths, largeBodies, admission } = this.#options;
+    const { handler, paths, largeBodies, admission, responses } = this.#options;
     const { redaction, limits } = config;
     const redacts = Object.values(redaction).includes(true);
     return new VaultApi({
@@ -221,7 +223,7 @@ class RunningListener {
       paths,
       handle: (request) => {
         if (redacts) request.redaction = redaction;
-        return handler.serve(request, this.#access);
+        return responses.watch(request, () => handler.serve(request, this.#access));
       },
       largeBodies,
       admission,

@@ -18,7 +18,6 @@ import type { AuditSettings } from "../main/node-settings.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import type { ActivitySearch } from "./activity-search.ts";
-import type { CallWatch } from "./conditions/call-watch.ts";
 import type { EffectServices } from "./effect-services.ts";
 import type { IdentityTokens } from "./identity-tokens.ts";
 import type { NodePorts } from "./kmip/node-ports.ts";
@@ -37,7 +36,6 @@ export interface AssembleOptions {
   failover: Failover;
   telemetry: RequestTelemetry;
   conditions: ConditionSource;
-  calls?: Pick<CallWatch, "watching" | "watchDirectory">;
   /** Default: true. */
   isAudited?: boolean;
   plugins: PluginPrograms & PluginPort;

@@ -46,8 +46,8 @@ import { assemble } from "./assemble.ts";
 import { createAuditBroker } from "./audit.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import { ClusterFigures } from "./cluster-figures.ts";
-import { CallWatch } from "./conditions/call-watch.ts";
 import { ClusterConditions } from "./conditions/cluster-conditions.ts";
+import { ResponseWatch } from "./conditions/response-watch.ts";
 import { createCrashGuard } from "./crash-guard-wiring.ts";
 import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
 import { MemberLinks } from "./forwarding/member-links.ts";
@@ -161,13 +161,12 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const figures = new ClusterFigures({ main, peers, links });
   const telemetry = new RequestTelemetry({ data, main, thread, instruments, audit, verifier, figures });
   const conditions = new ClusterConditions({ thread, main, membership, links });
-  const calls = new CallWatch(thread, main);
   const lastUses = new LastUses(thread);
 
   const plugins = new PluginLink(data);
   const effectsOwner = (): EffectsOwner => parts.effectServices.effectsOwner;
   const snapshots = new SnapshotService({ data, thread, peers, verifier, effectsOwner });
-  const ofCluster = { node, members, membership, failover, conditions, calls };
+  const ofCluster = { node, members, membership, failover, conditions };
   const own = { ...ofCluster, thread, audit, auditRules, activity, telemetry, lastUses, plugins };
   const { parts, loaded, places } = withArchives(data, { snapshots, peers }, { data, ...own });
   return {
@@ -177,6 +176,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
     parts,
     loaded,
     places,
+    responses: new ResponseWatch(thread, main, parts.pipeline),
     ...createCrashGuard({ thread, data, peers, conditions }),
     keyThreads,
     verifier,

@@ -143,6 +143,7 @@ const listeners = new ListenerSet({
   requestsLevel: data.requestsLevel,
   telemetry: core.telemetry,
   handler: server.handler,
+  responses: core.responses,
   paths: core.parts.paths,
   admission: server.admission,
   largeBodies: server.largeBodies,

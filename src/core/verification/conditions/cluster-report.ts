@@ -1,22 +1,19 @@
 // Combines the reports of the nodes into that of the cluster. Pure.
+import { kindOf } from "./catalog.ts";
 import { type Condition, distinct, type Finding, finding, keyOf } from "./condition.ts";
-import { memberFindings, OF_MEMBERS, ofAnnouncement } from "./member-rules.ts";
+import { memberFindings, ofAnnouncement } from "./member-rules.ts";
 import { has, type ObservedCluster, type ObservedNode, serves, type Verdict, verdictOf } from "./verdict.ts";
 
-/** Members exchange it as JSON. Version 0.6 sends only the conditions, and earlier ones not even those. */
+/** Members exchange it as JSON. */
 export interface NodeReport {
-  readonly conditions?: readonly Condition[];
-  readonly cluster?: ObservedCluster;
+  readonly conditions: readonly Condition[];
+  readonly cluster: ObservedCluster;
   /** Set if the node leads. */
   readonly leaderTerm?: number | undefined;
-  /** External systems that have responded to this node lately, and when. */
-  readonly working?: readonly (Pick<Finding, "mount" | "subject"> & { readonly atMs: number })[];
 }
 
 export interface OwnReport extends NodeReport {
   readonly name: string;
-  readonly conditions: readonly Condition[];
-  readonly cluster: ObservedCluster;
 }
 
 export interface ClusterReport {
@@ -41,8 +38,8 @@ export function combine(
     .filter(({ leaderTerm }) => leaderTerm !== undefined)
     .sort((a, b) => Number(b.leaderTerm) - Number(a.leaderTerm));
   const view = leading?.cluster ?? own.cluster;
-  const reported = all.flatMap(({ conditions = [] }) => conditions);
-  const ofNodes = reported.filter((one) => !OF_MEMBERS.includes(one.name) && !hasRecovered(one, all));
+  const reported = all.flatMap(({ conditions }) => conditions);
+  const ofNodes = reported.filter((one) => !kindOf(one.name)?.isObservedByOthers);
   const nodes = view.nodes.map((node) => refreshed(node, reports.get(node.name), ofNodes));
   const silent = nodes.filter(({ name, isConnected }) => isConnected && !reports.has(name));
   const unchecked = silent.filter((node) => !node.isSealed && !isCutOff(node, nodes));
@@ -53,21 +50,20 @@ export function combine(
     ),
   };
   const starts = new Map(reported.map((one) => [keyOf(one), one.sinceMs]));
-  const listless = [...reports].flatMap(([name, { conditions }]) => (conditions ? [] : [name]));
   const verdict = verdictOf(cluster);
   const found = [
     ...memberFindings(cluster),
     ...silent.flatMap(ofAnnouncement),
-    ...[...unchecked.map(({ name }) => name), ...listless].map((node) => finding("node-unchecked", { node })),
+    ...unchecked.map(({ name: node }) => finding("node-unchecked", { node })),
   ];
   // During a change of leader, the list must neither lack the reason for its verdict nor look complete.
   if (verdict?.hasLeader === false && !explainsMissingLeader(cluster))
     found.push(finding("no-leader", { node: own.name }));
-  if (verdict?.hasLeader && !leading && view.leader && reports.get(view.leader)?.cluster)
+  if (verdict?.hasLeader && !leading && view.leader && reports.has(view.leader))
     found.push(ofUnreadData(view.leader));
   const dated = found.map((one) => ({ ...one, sinceMs: starts.get(keyOf(one)) ?? nowMs }));
   return {
-    nodes: [...reports.keys()].filter((name) => !listless.includes(name)).sort(),
+    nodes: [...reports.keys()].sort(),
     conditions: distinct([...ofNodes, ...dated]),
     cluster,
     verdict,
@@ -89,7 +85,7 @@ function explainsMissingLeader({ nodes, leader }: ObservedCluster): boolean {
   );
 }
 
-/** A node's report is newer than its announcement, and version 0.6 announces nothing. */
+/** A node's report is newer than its announcement. */
 function refreshed(
   node: ObservedNode,
   report: NodeReport | undefined,
@@ -100,7 +96,7 @@ function refreshed(
   );
   if (!report) return { ...node, conditions: [...new Set([...node.conditions, ...names])] };
   const { withoutRaft, withoutForwarding } =
-    report.cluster?.nodes.find(({ name }) => name === node.name) ?? node;
+    report.cluster.nodes.find(({ name }) => name === node.name) ?? node;
   return { ...node, withoutRaft, withoutForwarding, conditions: names };
 }
 
@@ -108,13 +104,5 @@ function refreshed(
 function isCutOff({ name }: ObservedNode, nodes: readonly ObservedNode[]): boolean {
   return nodes.some(
     (other) => other.isConnected && [...other.withoutRaft, ...other.withoutForwarding].includes(name),
-  );
-}
-
-/** Only the leader calls external systems, so a former leader does not learn that one works again. */
-function hasRecovered({ mount, subject, lastFailureMs }: Condition, reports: readonly NodeReport[]): boolean {
-  if (lastFailureMs === undefined) return false;
-  return reports.some(({ working = [] }) =>
-    working.some((one) => one.mount === mount && one.subject === subject && one.atMs > lastFailureMs),
   );
 }

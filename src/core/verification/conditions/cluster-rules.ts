@@ -48,6 +48,8 @@ interface TroubledRotation {
 export interface StoredFacts extends LeaseFacts {
   readonly nowMs: number;
   readonly hasAudit: boolean;
+  /** Time since each of the latest losses of a leader. */
+  readonly leaderLossAgesMs: readonly number[];
   readonly replacedSealKeys: readonly ReplacedSealKey[];
   readonly snapshots: readonly SnapshotSchedule[];
   readonly passwordFallbacks: readonly PreviousPasswordUse[];
@@ -64,6 +66,14 @@ const FIRST_RUN_MS = 60_000;
 /** Longer than an external call and its retry by a new leader. */
 export const LATE_MS = 60_000;
 
+/** A restart or a step-down transfers leadership, and is no loss. */
+export const UNSTABLE = { losses: 3, withinMs: 600_000 };
+
+export function ofLeaderLosses(agesMs: readonly number[]): Finding[] {
+  const recent = agesMs.filter((ms) => ms >= 0 && ms < UNSTABLE.withinMs);
+  return recent.length >= UNSTABLE.losses ? [finding("leader-unstable")] : [];
+}
+
 export function ofPlacement(members: Parameters<typeof quorumRisks>[0]): Finding[] {
   return quorumRisks(members).map(({ kind, name, voters }) =>
     finding("quorum-at-risk", {
@@ -78,6 +88,7 @@ export function storedFindings(facts: StoredFacts): Finding[] {
   const { nowMs, failedCheckMs } = facts;
   return [
     ...(facts.hasAudit ? [] : [finding("no-audit")]),
+    ...ofLeaderLosses(facts.leaderLossAgesMs),
     ...ofReplacedKeys(facts.replacedSealKeys),
     ...ofLeases(facts),
     // A hold makes all of these late.

@@ -1,6 +1,7 @@
 // A live condition.
 import type { NamespaceRef } from "../../model/services.ts";
-import { CONDITIONS, type ConditionName, type Severity } from "./catalog.ts";
+import { CONDITIONS, type ConditionName } from "./catalog.ts";
+import type { Severity } from "./kinds/condition-kind.ts";
 
 /** What a finding names. A caller who may read one of the paths, or list a folder, may see the name. */
 export interface NamedObject {
@@ -22,8 +23,8 @@ export interface Finding {
   /** Tells apart the findings of one name at one place, such as those of two audit devices. */
   readonly subject?: string | undefined;
   readonly object?: NamedObject | undefined;
-  /** Wall time of the last failed call to an external system. */
-  readonly lastFailureMs?: number;
+  /** The node's files may not start it again. */
+  readonly mayNotReturn?: true;
   /** Wall time; absent if the facts do not tell. */
   readonly sinceMs?: number | undefined;
 }

@@ -3,7 +3,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../../model/system-path.ts";
-import { isPublic } from "./catalog.ts";
+import { kindOf } from "./catalog.ts";
 import type { ClusterReport, OwnReport } from "./cluster-report.ts";
 import { describeConditions } from "./listing.ts";
 import type { Verdict } from "./verdict.ts";
@@ -43,7 +43,9 @@ export function conditionsPath(source: ConditionSource): AnyPath<unknown> {
 /** For sys/health, which works while the node is sealed, or can neither check a token nor audit. */
 export async function publicConditions(source: ConditionSource): Promise<JsonObject[]> {
   const { conditions, cluster, name } = await source.ofThisNode();
-  const shown = conditions.filter((one) => one.node === name && isPublic(one.name)).map(withoutDetails);
+  const shown = conditions
+    .filter((one) => one.node === name && kindOf(one.name)?.isPublic)
+    .map(withoutDetails);
   // Without a verdict, the remedies reveal nothing about other nodes.
   return describeConditions(shown, { cluster, verdict: undefined, conditions: shown });
 }

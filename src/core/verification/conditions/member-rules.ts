@@ -1,18 +1,8 @@
 // The conditions that follow from what the members observe of each other. Pure.
-import { type ConditionName, isConditionName } from "./catalog.ts";
+import { hasEffect, isConditionName } from "./catalog.ts";
 import { ofPlacement } from "./cluster-rules.ts";
 import { type Finding, finding } from "./condition.ts";
 import { has, type ObservedCluster, type ObservedNode, verdictOf } from "./verdict.ts";
-
-/** Only `memberFindings` produces these. */
-export const OF_MEMBERS: readonly ConditionName[] = [
-  "member-missing",
-  "forwarding-blocked",
-  "versions-differ",
-  "quorum-at-risk",
-];
-/** A node announces its conditions a moment later than its sealing, which therefore decides. */
-const OF_SEALING: readonly string[] = ["sealed", "joining", "uninitialized"];
 
 export function memberFindings(cluster: ObservedCluster): Finding[] {
   const up = cluster.nodes.filter(({ isConnected }) => isConnected);
@@ -30,7 +20,8 @@ export function memberFindings(cluster: ObservedCluster): Finding[] {
 
 /** For a member that cannot be asked, such as a sealed one. */
 export function ofAnnouncement(member: ObservedNode): Finding[] {
-  const names = member.conditions.filter(isConditionName).filter((name) => !OF_SEALING.includes(name));
+  // A node announces its conditions a moment later than its sealing, which therefore decides.
+  const names = member.conditions.filter(isConditionName).filter((name) => !hasEffect(name, "sealed"));
   if (member.isSealed) names.push(has(member, ["joining", "uninitialized"]) ? "joining" : "sealed");
   return names.map((name) => finding(name, { node: member.name }));
 }

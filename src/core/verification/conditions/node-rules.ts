@@ -13,7 +13,8 @@ export interface NodeFacts {
   readonly nowMs: number;
   readonly standing: NodeStanding;
   readonly halt: FailoverHalt;
-  readonly configuration: "current" | "saved" | "outdated";
+  /** `doubtful`: outdated, and the node may not start with the changed files. */
+  readonly configuration: "current" | "saved" | "outdated" | "doubtful";
   readonly servesStaleReads: boolean;
   readonly seals: SealFacts;
   readonly storage: StorageFacts;
@@ -31,6 +32,7 @@ export interface NodeFacts {
 export interface SealFacts {
   readonly failing: readonly { readonly name: string; readonly sinceMs?: number }[];
   readonly needsMigration: boolean;
+  readonly startFault?: string | undefined;
 }
 
 export interface StorageFacts {
@@ -109,6 +111,7 @@ const OF_CONFIGURATION: Readonly<Record<NodeFacts["configuration"], readonly Fin
   current: [],
   saved: [finding("saved-configuration")],
   outdated: [finding("configuration-not-applied")],
+  doubtful: [finding("configuration-not-applied", { mayNotReturn: true })],
 };
 
 const REJECTED: Readonly<Record<Exclude<DiskSpaceLevel, "ample">, string>> = {
@@ -160,11 +163,12 @@ export function ofChain(address: string, chain: readonly Validity[], nowMs: numb
     .slice(0, 1);
 }
 
-export function ofSeals({ failing, needsMigration }: SealFacts): Finding[] {
+export function ofSeals({ failing, needsMigration, startFault }: SealFacts): Finding[] {
   return [
     ...failing.map(({ name, sinceMs }) =>
       finding("seal-unusable", { subject: name, sinceMs, cause: `the seal ${name} does not work` }),
     ),
+    ...(startFault ? [finding("seal-unusable", { cause: startFault, mayNotReturn: true })] : []),
     ...(needsMigration ? [finding("seal-migration-pending")] : []),
   ];
 }

@@ -1,22 +1,9 @@
 // What to do about a condition in the cluster's current state. Pure. Only `restarting` advises stopping a
 // member, and only `ofMissingMember` advises removing one. No remedy names a node, so all callers may see it.
-import { CONDITIONS, type ConditionName } from "./catalog.ts";
+import { CONDITIONS, hasEffect, kindOf } from "./catalog.ts";
 import type { Finding } from "./condition.ts";
+import type { Action } from "./kinds/condition-kind.ts";
 import { has, type ObservedCluster, serves, type Verdict } from "./verdict.ts";
-
-/** For scripts. Those that concern a node apply to the condition's. `repair`: what the text describes. */
-export type Action =
-  | "repair"
-  | "wait"
-  | "start"
-  | "unseal"
-  | "reconnect"
-  | "restart"
-  | "remove"
-  | "add-node"
-  | "roll-back"
-  | "recover"
-  | "fail-over";
 
 export interface Remedy {
   readonly text: string;
@@ -31,48 +18,27 @@ export interface Situation {
   readonly conditions: readonly Finding[];
 }
 
-/** The next node to start may meet these too, and then not serve. */
-const FAILED_STARTS: readonly ConditionName[] = [
-  "seal-unusable",
-  "seal-migration-pending",
-  "wrong-storage",
-  "saved-configuration",
-  "audit-blocked",
-];
 const ROLL_BACK = "Roll back the change, with Helm by running `helm rollback RELEASE REVISION`.";
 
-type Rule = (condition: Finding, situation: Situation) => Remedy;
-
-const RULES: Partial<Record<ConditionName, Rule>> = {
-  joining: ({ remedy }) => ({ text: remedy, action: "wait" }),
-  sealed: ofSealed,
-  "seal-unusable": ofFailedStart,
-  "wrong-storage": ofFailedStart,
-  "audit-blocked": ofFailedStart,
-  "saved-configuration": ofFailedStart,
-  "configuration-not-applied": ofChangedFiles,
-  "no-leader": ofNoLeader,
-  "member-missing": ofMissingMember,
-  "forwarding-blocked": ({ remedy }) => ({ text: remedy, action: "reconnect" }),
-  "quorum-at-risk": ofQuorumRisk,
-  "node-unchecked": ofUnchecked,
-  "work-paused": (condition, situation) =>
-    condition.node === undefined
-      ? { text: condition.remedy, action: "repair" }
-      : restarting(condition, situation, "Once the cause is fixed, remove `pause_background_work`."),
-  // Version 0.6 words these with a restart, a removal or a sealing.
-  "stale-reads": generalRemedy,
-  "storage-not-durable": generalRemedy,
-  "unverified-reads": generalRemedy,
-  "work-set-aside": generalRemedy,
-};
-
 export function remedyFor(condition: Finding, situation: Situation): Remedy {
-  return RULES[condition.name]?.(condition, situation) ?? { text: condition.remedy, action: "repair" };
+  const { name, node, remedy } = condition;
+  if (name === "sealed") return ofSealed(condition, situation);
+  if (name === "configuration-not-applied") return ofChangedFiles(condition, situation);
+  if (name === "no-leader") return ofNoLeader(situation);
+  if (name === "member-missing") return ofMissingMember(condition, situation);
+  if (name === "quorum-at-risk") return ofQuorumRisk(condition, situation);
+  if (name === "node-unchecked") return ofUnchecked(condition, situation);
+  if (name === "work-paused" && node !== undefined)
+    return restarting(condition, situation, "Once the cause is fixed, remove `pause_background_work`.");
+  if (failsStarts(condition) && hasStalledRollout(condition, situation)) {
+    const text = `This node has a changed configuration, which has stalled the rollout. ${ROLL_BACK} Delete no other pod.`;
+    return { text, action: "roll-back" };
+  }
+  return { text: remedy, action: kindOf(name)?.action ?? "repair" };
 }
 
-function generalRemedy({ name }: Finding): Remedy {
-  return { text: CONDITIONS[name].remedy, action: "repair" };
+function failsStarts({ name }: Finding): boolean {
+  return hasEffect(name, "fails-starts");
 }
 
 /** @param first what precedes the restart */
@@ -97,11 +63,14 @@ function whyNotRestart(
       : "Do not restart it now, because the cluster needs it.";
   if (!serves(node)) return undefined;
   if (!verdict.canWrite) return "Do not restart it before the cluster serves again.";
-  const failed = conditions.find((one) => FAILED_STARTS.includes(one.name));
-  return failed && `Do not restart it while \`${failed.name}\` is listed, because it may not return.`;
+  const failed = conditions.find(failsStarts);
+  if (failed) return `Do not restart it while \`${failed.name}\` is listed, because it may not return.`;
+  return conditions.some((one) => one.node === name && one.mayNotReturn)
+    ? "Do not restart it by hand, because its files are invalid or have another seal, and it may not return."
+    : undefined;
 }
 
-/** A node that responds is only unchecked because of its version, or because it is still reading. */
+/** A node that responds is only unchecked because it is still reading. */
 function ofUnchecked(condition: Finding, situation: Situation): Remedy {
   return situation.cluster.nodes.some((node) => node.name === condition.node && has(node, ["node-unchecked"]))
     ? restarting(condition, situation, "Ask the node at its own address. If it hangs, it needs a restart.")
@@ -110,14 +79,14 @@ function ofUnchecked(condition: Finding, situation: Situation): Remedy {
 
 function ofSealed(condition: Finding, situation: Situation): Remedy {
   const { cluster, verdict, conditions } = situation;
-  const cause = conditions.find(({ name, node }) => node === condition.node && FAILED_STARTS.includes(name));
+  const cause = conditions.find((one) => one.node === condition.node && failsStarts(one));
   if (cause && cause.name !== "saved-configuration")
     return { text: `Resolve \`${cause.name}\` first, which keeps the node sealed.`, action: "wait" };
   if (!cluster.unsealsAutomatically)
     return { text: "Run `vault operator unseal` on the node.", action: "unseal" };
   return verdict
     ? restarting(condition, situation, "Read the reason in the node's log.")
-    : generalRemedy(condition);
+    : { text: CONDITIONS.sealed.remedy, action: "repair" };
 }
 
 /** The node has started with changed files and does not serve, while others still run on the earlier ones. */
@@ -126,17 +95,11 @@ function hasStalledRollout({ node }: Finding, { conditions }: Situation): boolea
   return outdated.length > 0 && outdated.every((one) => one.node !== node);
 }
 
-function ofFailedStart(condition: Finding, situation: Situation): Remedy {
-  if (!hasStalledRollout(condition, situation)) return generalRemedy(condition);
-  return {
-    text: `This node has a changed configuration, which has stalled the rollout. ${ROLL_BACK} Delete no other pod.`,
-    action: "roll-back",
-  };
-}
-
 function ofChangedFiles(condition: Finding, situation: Situation): Remedy {
   const { cluster, conditions } = situation;
-  if (conditions.some((one) => FAILED_STARTS.includes(one.name) && hasStalledRollout(one, situation)))
+  const hasLostSeal = (one: Finding): boolean =>
+    one.name === "seal-unusable" && one.node === condition.node && one.mayNotReturn === true;
+  if (conditions.some((one) => hasLostSeal(one) || (failsStarts(one) && hasStalledRollout(one, situation))))
     return {
       text: `Keep this pod running, because a new one would not serve. ${ROLL_BACK}`,
       action: "roll-back",
@@ -156,7 +119,7 @@ function ofChangedFiles(condition: Finding, situation: Situation): Remedy {
   );
 }
 
-function ofNoLeader(_: Finding, { cluster, verdict, conditions }: Situation): Remedy {
+function ofNoLeader({ cluster, verdict, conditions }: Situation): Remedy {
   if (conditions.some(({ name }) => name === "storage-unavailable"))
     return { text: "Repair the external storage. A node then leads automatically.", action: "wait" };
   if (verdict?.hasLeader)
@@ -197,10 +160,11 @@ function lastResort({ hasDrSecondary }: ObservedCluster): {
 function ofMissingMember({ node }: Finding, { cluster, verdict }: Situation): Remedy {
   if (cluster.nodes.some(({ name, isConnected }) => name === node && isConnected))
     return { text: "The node is running. Open its cluster ports to all members.", action: "reconnect" };
-  const first = "Start or reconnect the node.";
+  const first =
+    "Start or reconnect the node. If it has not started since an upgrade or another change, roll that back.";
   if (cluster.storage === "shared" || !verdict) return { text: first, action: "start" };
   if (verdict.canWrite) {
-    const text = `${first} If it is permanently lost, run \`vault operator raft remove-peer\`, and add a new node.`;
+    const text = `${first} Only if its host or volume is permanently lost, run \`vault operator raft remove-peer\`, and add a new node.`;
     return { text, action: "start", fallback: "remove" };
   }
   if (verdict.hasLeader) return { text: first, action: "start" };
@@ -212,6 +176,9 @@ function ofQuorumRisk({ subject, remedy }: Finding, { cluster }: Situation): Rem
   if (subject) return { text: remedy, action: "add-node" };
   const { storage, nodes } = cluster;
   if (storage === "raft" && nodes.filter(({ isVoter }) => isVoter).length < 3)
-    return { text: "Add a third voter, and stop no node until it votes.", action: "add-node" };
+    return {
+      text: "Add a third voter, and stop no node until it votes. A removed node needs an empty data directory.",
+      action: "add-node",
+    };
   return { text: "Resolve the other conditions, and stop no node until then.", action: "wait" };
 }

@@ -1,6 +1,7 @@
 // What a cluster can do, and which nodes it needs for that, from what its nodes observe. Pure.
 import type { Placement } from "../../state/quorum-risks.ts";
-import type { ConditionName } from "./catalog.ts";
+import { type ConditionName, hasEffect } from "./catalog.ts";
+import type { Effect } from "./kinds/condition-kind.ts";
 
 export interface ObservedNode extends Placement {
   readonly name: string;
@@ -43,17 +44,6 @@ export interface Verdict {
   readonly needed: readonly string[];
 }
 
-const OUT_OF_RAFT: readonly ConditionName[] = [
-  "state-damaged",
-  "failover-halted",
-  "removed",
-  "wrong-storage",
-];
-const NOT_SERVING: readonly ConditionName[] = [...OUT_OF_RAFT, "audit-blocked", "storage-unavailable"];
-const NOT_STORING: readonly ConditionName[] = [...OUT_OF_RAFT, "disk-stalled", "disk-full"];
-/** Such a node may catch up or respond, but nothing should depend on that. */
-const UNRELIABLE: readonly ConditionName[] = [...NOT_STORING, "member-behind", "node-unchecked"];
-
 /** @returns `undefined` if the observer does not know all members */
 export function verdictOf(cluster: ObservedCluster): Verdict | undefined {
   const { storage, nodes, hasUnseenMembers } = cluster;
@@ -68,7 +58,7 @@ export function verdictOf(cluster: ObservedCluster): Verdict | undefined {
     among.includes(node) &&
     among.filter((other) => other.isVoter && replicates(node, other)).length >= quorum;
   // A leader confirms reads without a disk, but each new leader must first commit an entry.
-  const isLed = (among: readonly ObservedNode[]): boolean => leads(leader, without(among, OUT_OF_RAFT));
+  const isLed = (among: readonly ObservedNode[]): boolean => leads(leader, without(among, "out-of-raft"));
   const reads = (among: readonly ObservedNode[]): boolean =>
     isLed(among) || among.some((node) => has(node, ["stale-reads"]));
   const writes = (among: readonly ObservedNode[]): boolean =>
@@ -76,16 +66,16 @@ export function verdictOf(cluster: ObservedCluster): Verdict | undefined {
 
   const canRead = reads(up);
   const hasLeader = isLed(up);
-  const canWrite = hasLeader && writes(without(up, NOT_STORING));
+  const canWrite = hasLeader && writes(without(up, "not-storing"));
   const survives = (rest: readonly ObservedNode[]): boolean =>
-    canWrite ? writes(without(rest, UNRELIABLE)) : reads(rest);
+    canWrite ? writes(without(rest, "not-storing", "unreliable")) : reads(rest);
   const isServed = (node: ObservedNode): boolean =>
     leader !== undefined && node.isConnected && serves(node) && forwards(node, leader);
   return {
     hasLeader,
     canRead,
     canWrite,
-    areWritesSlow: canWrite && !writes(without(up, [...NOT_STORING, "disk-slow"])),
+    areWritesSlow: canWrite && !writes(without(up, "not-storing", "slows-writes")),
     failing: namesOf(nodes.filter((node) => !hasLeader || !isServed(node) || has(node, ["no-leader"]))),
     needed: namesOf(
       up.filter(
@@ -100,11 +90,15 @@ export function has({ conditions }: ObservedNode, names: readonly ConditionName[
 }
 
 export function serves(node: ObservedNode): boolean {
-  return !node.isSealed && !has(node, NOT_SERVING);
+  return !node.isSealed && !suffers(node, "not-serving");
 }
 
-function without(nodes: readonly ObservedNode[], names: readonly ConditionName[]): ObservedNode[] {
-  return nodes.filter((node) => !has(node, names));
+function suffers({ conditions }: ObservedNode, ...effects: readonly Effect[]): boolean {
+  return conditions.some((name) => hasEffect(name, ...effects));
+}
+
+function without(nodes: readonly ObservedNode[], ...effects: readonly Effect[]): ObservedNode[] {
+  return nodes.filter((node) => !suffers(node, ...effects));
 }
 
 function replicates(a: ObservedNode, b: ObservedNode): boolean {

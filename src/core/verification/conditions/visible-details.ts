@@ -1,7 +1,7 @@
 // What a caller may see of a condition: a mount if the caller has access to it, and the name of an object if
 // the caller may read that object.
 import type { Requests } from "../../model/dispatcher.ts";
-import { CONDITIONS } from "./catalog.ts";
+import { kindOf } from "./catalog.ts";
 import type { Condition, NamedObject } from "./condition.ts";
 
 export interface Viewer {
@@ -9,7 +9,6 @@ export interface Viewer {
   readonly requests: Pick<Requests, "check" | "reaches">;
 }
 
-const SCHEDULES = "sys/storage/raft/snapshot-auto";
 const HIDDEN = "this token may not see the details";
 
 export function visibleTo({ isRoot, requests }: Viewer, condition: Condition): Condition {
@@ -22,27 +21,12 @@ export function visibleTo({ isRoot, requests }: Viewer, condition: Condition): C
 }
 
 export function withoutDetails({ name, severity, remedy, sinceMs }: Condition): Condition {
-  return { name, severity, remedy, sinceMs, cause: CONDITIONS[name]?.meaning ?? "the details are hidden" };
+  return { name, severity, remedy, sinceMs, cause: kindOf(name)?.meaning ?? "the details are hidden" };
 }
 
-function objectOf({ name, mount, subject, object }: Condition): NamedObject | undefined {
-  switch (name) {
-    case "audit-device-failing":
-    case "audit-device-missing":
-    case "audit-volume-low":
-      return { paths: ["sys/audit"] };
-    case "snapshot-failing":
-      return { paths: [`${SCHEDULES}/config/${subject}`, `${SCHEDULES}/status/${subject}`] };
-    case "certificate-expiring":
-      return mount === undefined ? undefined : { paths: [`${mount}issuer/${subject}`] };
-    case "previous-password":
-    case "rotation-failing":
-    case "work-set-aside":
-      // Version 0.6 names no paths.
-      return object ?? { paths: [] };
-    default:
-      return object;
-  }
+function objectOf(condition: Condition): NamedObject | undefined {
+  const paths = kindOf(condition.name)?.revealedBy?.(condition);
+  return paths ? { paths } : condition.object;
 }
 
 function mayRead(requests: Viewer["requests"], { paths, namespace }: NamedObject): boolean {

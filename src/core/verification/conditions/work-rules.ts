@@ -1,4 +1,4 @@
-// The conditions of background work and of calls to external systems. Pure.
+// The conditions of background work. Pure.
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { type Finding, finding, type NamedObject } from "./condition.ts";
 
@@ -31,28 +31,4 @@ export function ofPauseAtStart(node: string): Finding {
     cause:
       "the node runs no background work while it leads, so expired credentials in external systems keep working",
   });
-}
-
-export interface FailingCalls {
-  readonly mount: string;
-  /** The connection's name. */
-  readonly subject: string;
-  readonly object: NamedObject | undefined;
-  /** Since the last success. */
-  readonly failures: number;
-  readonly sinceMs: number;
-  readonly lastFailureMs: number;
-  /** The server has responded to the last call, with an error. */
-  readonly isRejected: boolean;
-}
-
-/** One failure can be a lost packet. */
-const MIN_FAILURES = 2;
-
-export function ofFailingCalls({ failures, isRejected, ...details }: FailingCalls): Finding[] {
-  if (failures < MIN_FAILURES) return [];
-  const how = isRejected ? "has rejected" : "has not responded to";
-  const cause = `the external system ${how} the last ${failures} calls`;
-  // A rejection may concern one role only.
-  return [finding("external-calls-failing", { ...details, cause, severity: isRejected ? "warn" : "fail" })];
 }

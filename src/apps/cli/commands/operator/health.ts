@@ -22,7 +22,7 @@ interface Report {
   /** The nodes that have reported. */
   readonly nodes: readonly string[];
   readonly conditions: readonly JsonObject[];
-  /** `null` if the node's version has none, or it does not know all members. */
+  /** `null` if the node does not know all members. */
   readonly verdict: JsonObject | null;
   /** Why the report has only what one node tells without a token; "": it is that of the cluster. */
   readonly incomplete: string;
@@ -106,8 +106,6 @@ async function readReport(client: VaultClient): Promise<Report> {
     if (!isFailure(error)) throw error;
     const node = await own.catch(() => undefined);
     if (!isJsonObject(node) || typeof node.sealed !== "boolean") throw withOwnAdvice(error);
-    if (!Array.isArray(node.conditions))
-      throw new CliError("This node's version has no list of conditions. Run `operator verify` instead.", 2);
     return {
       nodes: [],
       conditions: conditionsIn(node.conditions),

@@ -82,13 +82,17 @@ export function raftReports(
   logger: Logger,
   meters: Pick<ConsensusMeters, "alarm">,
   nameOf: NodeReportsOptions["nameOf"],
+  isRemoved: () => boolean,
 ): Pick<RaftReplicatedNodeOptions, "onAlarm" | "onStuck" | "onWaiting"> {
   return {
-    onWaiting: ({ state, voters }) =>
+    onWaiting: ({ state, voters }) => {
+      // The others may well have a leader, which a recovery of this node would split.
+      if (isRemoved()) return;
       logger.warn(
         `${WAITS[state]}; start or reconnect the missing voters, including any that was just removed, or, if they are permanently lost, run "coffer operator raft recover"`,
         { voters: voters.map(nameOf).join(", ") },
-      ),
+      );
+    },
     onAlarm: (alarm) => {
       meters.alarm(alarm);
       logger.error("raft alarm", { ...alarm });

@@ -1,6 +1,7 @@
 // The main thread's metrics: it reads the meters of all threads and adds figures of the node as a whole.
 import type { OwnReport } from "#core/verification/conditions/cluster-report.ts";
 import type { ConditionScope } from "#core/verification/conditions/condition.ts";
+import { ResponseHistory } from "#core/verification/conditions/request-rules.ts";
 import { assert } from "#lib/base/assert.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -14,7 +15,6 @@ import { meterEncryptions, StorageGauges } from "../metrics/storage.ts";
 import type { NamedProfile } from "../profiling/pprof.ts";
 import { ProfileQueue } from "../profiling/profile-queue.ts";
 import { type ProfileRequest, type ThreadProfile, takeProfile } from "../profiling/take-profile.ts";
-import { CallHistory } from "../recent-calls.ts";
 import { type CollectedReadings, MeterCollector, type MeteredThread } from "./meter-collector.ts";
 import { meterLog, ThreadMeter } from "./thread-meter.ts";
 
@@ -43,7 +43,7 @@ export interface ObservedRequestThread extends MeteredThread {
 
 export class MainObservability {
   readonly meter: ThreadMeter;
-  readonly calls = new CallHistory();
+  readonly responses = new ResponseHistory();
   readonly #options: MainObservabilityOptions;
   readonly #collector = new MeterCollector({ timeout: patience });
   readonly #storage: StorageGauges;

@@ -17,7 +17,7 @@ interface ClusterConditionsOptions {
   readonly thread: Pick<CoreResources, "clock">;
   readonly main: Rpc<MainMethods>;
   readonly membership: Pick<MembershipOperations, "withClusterPort">;
-  readonly links: Pick<MemberLinks, "self" | "calls">;
+  readonly links: Pick<MemberLinks, "self" | "calls" | "reaches">;
 }
 
 /** `operator health` responds within two seconds, also while a member hangs. */
@@ -40,7 +40,10 @@ export class ClusterConditions implements ConditionSource {
 
   async everywhere(): Promise<ClusterReport> {
     const { thread, membership, links } = this.#options;
-    const others = [...membership.withClusterPort].filter(([, one]) => one.incarnation !== links.self);
+    const others = [...membership.withClusterPort].filter(
+      // Waiting for a member that is known to be down would use up most of the caller's time.
+      ([, { incarnation: id, isConnected }]) => id !== links.self && (isConnected || links.reaches(id)),
+    );
     const [own, ...lists] = await Promise.all([this.here(), ...others.map(([, one]) => this.#query(one))]);
     const reports = others.flatMap(([name], at) => (lists[at] ? [[name, lists[at]] as const] : []));
     return combine(own, new Map([[own.name, own], ...reports]), thread.clock.wallMs());

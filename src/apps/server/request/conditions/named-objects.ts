@@ -19,18 +19,13 @@ export function credentialObject(
   );
 }
 
-/** Only database connections have names of an operator's choice. */
-export function connectionObject(entry: MountEntry, connection: string): NamedObject | undefined {
-  return entry.type === "database" ? inNamespaceOf(entry, [`${entry.path}config/${connection}`]) : undefined;
-}
-
 /** The list that shows the lease's ID, or without one, the leases of the mount or the cluster. */
 export function leaseObject(entry: MountEntry | undefined, id = entry?.path ?? ""): NamedObject {
   const paths = [`sys/leases/lookup/${id.slice(0, id.lastIndexOf("/") + 1)}`];
   return entry ? inNamespaceOf(entry, paths) : { paths };
 }
 
-function inNamespaceOf(entry: MountEntry, paths: readonly string[]): NamedObject {
+export function inNamespaceOf(entry: MountEntry, paths: readonly string[]): NamedObject {
   return {
     paths,
     namespace: { namespace: storedAt(entry).namespace, namespacePath: entry.namespacePath ?? "" },

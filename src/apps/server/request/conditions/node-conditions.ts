@@ -12,7 +12,9 @@ import {
   Starts,
 } from "#core/verification/conditions/condition.ts";
 import { memberFindings } from "#core/verification/conditions/member-rules.ts";
-import { nodeFindings, STALLED_WRITE_MS } from "#core/verification/conditions/node-rules.ts";
+import { type NodeFacts, nodeFindings, STALLED_WRITE_MS } from "#core/verification/conditions/node-rules.ts";
+import { ofFailingRequests } from "#core/verification/conditions/request-rules.ts";
+import { type ObservedCluster, verdictOf } from "#core/verification/conditions/verdict.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
@@ -22,10 +24,11 @@ import type { RequestThreadData } from "../../main/thread-data.ts";
 import { pause } from "../../system-clock.ts";
 import type { ThreadCore } from "../thread-core.ts";
 import { ClusterObserver } from "./cluster-observer.ts";
+import { lossRecorder } from "./leader-losses.ts";
 import { NodeFactReader } from "./node-facts.ts";
 import { storedFacts } from "./stored-facts.ts";
 import { ThrottledScan } from "./throttled-scan.ts";
-import { callFindings, workFindings } from "./work-findings.ts";
+import { workFindings } from "./work-findings.ts";
 
 /** To learn when a condition began, and to announce it. Every reader gets current facts. */
 const POLL_MS = 10_000;
@@ -56,10 +59,12 @@ export class NodeConditions {
   readonly #consensus: ConsensusCaller;
   readonly #starts = new Starts();
   readonly #stored: ThrottledScan<readonly Condition[]>;
+  readonly #recordLoss: () => Promise<void>;
   readonly #stop: () => void;
   #reading: Promise<OwnReport> | undefined;
   #watched = { signs: "", atMs: Number.NEGATIVE_INFINITY };
   #announced = "";
+  #explained = { isNow: false, untilMs: 0 };
   #shown: readonly Condition[] = [];
 
   constructor(data: RequestThreadData, core: ThreadCore, consensus: ConsensusCaller) {
@@ -77,6 +82,7 @@ export class NodeConditions {
       nowMs: thread.monotonicMs,
       timeout: () => pause(SCAN_WAIT_MS),
     });
+    this.#recordLoss = lossRecorder(thread);
     this.#stop = alignedInterval(WATCH_MS, () => this.#watch());
     telemetry.instruments.meter.gauges(() => this.#gauges());
   }
@@ -111,7 +117,10 @@ export class NodeConditions {
     const { waitMs, error } = this.#facts.writes;
     const cells = WATCHED.map((cell) => thread.status.get(cell));
     const signs = JSON.stringify([cells, this.#observer.links(), waitMs >= STALLED_WRITE_MS, error]);
-    if (thread.status.isOpenLeader && !node.isSealed()) this.#stored.keepRecent();
+    if (thread.status.isOpenLeader && !node.isSealed()) {
+      this.#stored.keepRecent();
+      this.#recordLoss().catch((error) => this.#logFailure(error));
+    }
     const isDue = nowMs - this.#watched.atMs >= POLL_MS;
     if (!isDue && signs === this.#watched.signs && !node.isSealed()) return;
     if (isDue) void this.#facts.probe.run("file system");
@@ -128,28 +137,35 @@ export class NodeConditions {
   }
 
   async #readLive(): Promise<OwnReport> {
-    const { node, thread, calls } = this.#core;
-    const [facts, recentCalls, behind] = await Promise.all([
-      this.#facts.read(),
-      calls.recent(),
-      this.#behind(),
-    ]);
+    const { node, thread } = this.#core;
+    const [facts, behind] = await Promise.all([this.#facts.read(), this.#behind()]);
     const name = this.#name;
     const own = nodeFindings(facts).map((one) => ({ ...one, node: name }));
     const observation = { conditions: [...new Set(own.map((one) => one.name))], ...this.#observer.links() };
     this.#announce(observation);
     const cluster = this.#observer.cluster(observation, !facts.storage.isDamaged);
     const { isSelf: leads } = node.leader();
-    const { findings: ofCalls, working } = callFindings(this.#core, recentCalls);
+    const ofRequests = await this.#ofRequests(facts, cluster);
     const ofMembers = leads || facts.standing === "leaderless" ? memberFindings(cluster) : [];
-    const findings = [...own, ...ofMembers, ...behind, ...workFindings(this.#core, name), ...ofCalls];
+    const findings = [...own, ...ofMembers, ...behind, ...workFindings(this.#core, name), ...ofRequests];
     return {
       name,
       conditions: this.#starts.follow(findings, facts.nowMs),
       cluster,
       leaderTerm: leads ? thread.status.openLeaderTerm : undefined,
-      working,
     };
+  }
+
+  /** Failures that the verdict explains do not count, so they end with their cause. */
+  async #ofRequests({ standing, refusal }: NodeFacts, cluster: ObservedCluster): Promise<Finding[]> {
+    const node = this.#name;
+    const verdict = verdictOf(cluster);
+    const isExplained =
+      standing !== "serving" || verdict?.canWrite === false || verdict?.failing.includes(node) === true;
+    if (isExplained || this.#explained.isNow)
+      this.#explained = { isNow: isExplained, untilMs: this.#core.thread.monotonicMs() };
+    const failing = await this.#core.responses.failing(this.#explained.untilMs);
+    return ofFailingRequests(failing, refusal?.ageMs).map((one) => ({ ...one, node }));
   }
 
   async #behind(): Promise<Finding[]> {

@@ -146,18 +146,19 @@ export class NodeFactReader {
 
 function configurationOf(status: NodeStatus): NodeFacts["configuration"] {
   if (status.get("usesSavedConfig") === 1) return "saved";
-  return status.get("hasChangedFiles") === 1 ? "outdated" : "current";
+  return (["current", "outdated", "doubtful"] as const)[status.get("hasChangedFiles")] ?? "current";
 }
 
 export async function sealFacts(
   node: Pick<RemoteNode, "sealCondition" | "sealConfig" | "progress">,
   { nowMs, isReadable }: { readonly nowMs: number; readonly isReadable: boolean },
 ): Promise<SealFacts> {
-  const { backends } = await node.sealCondition();
+  const { backends, startFault } = await node.sealCondition();
   return {
     failing: backends.flatMap(({ name, failingForMs }) =>
       failingForMs === undefined ? [] : [{ name, sinceMs: nowMs - failingForMs }],
     ),
+    startFault,
     needsMigration:
       isReadable && node.sealConfig()?.type === SHAMIR.type && (await node.progress()).isMigrating,
   };

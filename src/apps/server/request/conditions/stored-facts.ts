@@ -9,6 +9,7 @@ import { hasFoundDamage } from "#core/verification/evaluate.ts";
 import { VERIFICATION_KEY, verificationRecord } from "#core/verification/verification-record.ts";
 import type { ThreadCore } from "../thread-core.ts";
 import { allClusterFacts } from "./cluster-facts.ts";
+import { leaderLossAges } from "./leader-losses.ts";
 import { credentialObject } from "./named-objects.ts";
 
 /** Its cost grows with the number of mounts and rotated passwords. @throws VaultError sealed */
@@ -38,6 +39,7 @@ export async function storedFacts(core: ThreadCore): Promise<StoredFacts> {
     issuers,
     // The metric's count can be ten minutes old.
     irrevocableLeases: await countIrrevocable(transaction),
+    leaderLossAgesMs: leaderLossAges(transaction),
     hasAudit: audit.isEnabled,
     revocation: { lateMs: revocation.lateMs, mount: overdue && pathFromRoot(overdue) },
     rotations: (await findTroubledRotations(transaction, LATE_MS)).flatMap(named),

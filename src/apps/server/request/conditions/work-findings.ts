@@ -1,20 +1,12 @@
-// Reads which background work is paused or set aside, and which external systems fail, from memory and cached
-// records.
+// Reads which background work is paused or set aside, from memory and cached records.
 import { type MountEntry, pathFromRoot } from "#core/state/mount-entry.ts";
 import { pausedSinceMs } from "#core/state/pause-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { WorkName } from "#core/state/work-guard.ts";
-import type { NodeReport } from "#core/verification/conditions/cluster-report.ts";
 import type { Finding } from "#core/verification/conditions/condition.ts";
-import {
-  ofFailingCalls,
-  ofPauseAtStart,
-  ofPauseByCommand,
-  ofSetAside,
-} from "#core/verification/conditions/work-rules.ts";
-import type { RecentCalls } from "../../observability/recent-calls.ts";
+import { ofPauseAtStart, ofPauseByCommand, ofSetAside } from "#core/verification/conditions/work-rules.ts";
 import type { ThreadCore } from "../thread-core.ts";
-import { connectionObject, credentialObject, leaseObject } from "./named-objects.ts";
+import { credentialObject, leaseObject } from "./named-objects.ts";
 
 type Core = Pick<ThreadCore, "thread" | "parts" | "crashGuard">;
 
@@ -22,35 +14,6 @@ export function workFindings(core: Core, node: string): Finding[] {
   const { status } = core.thread;
   const own = status.get("pausedAtStart") === 1 ? [ofPauseAtStart(node)] : [];
   return [...own, ...(status.isOpenLeader ? whileReadable(core, () => ofLeader(core)) : [])];
-}
-
-export function callFindings(
-  core: Core,
-  recent: readonly RecentCalls[],
-): { readonly findings: Finding[]; readonly working: NonNullable<NodeReport["working"]> } {
-  const named = whileReadable(core, () =>
-    recent.flatMap((calls) => {
-      const entry = mountAt(core, calls);
-      return entry
-        ? [{ calls, entry, place: { mount: pathFromRoot(entry), subject: calls.connection } }]
-        : [];
-    }),
-  );
-  return {
-    findings: named.flatMap(({ calls: { failures, sinceMs, atMs, outcome, connection }, entry, place }) =>
-      ofFailingCalls({
-        ...place,
-        object: connectionObject(entry, connection),
-        failures,
-        sinceMs,
-        lastFailureMs: atMs,
-        isRejected: outcome === "rejected",
-      }),
-    ),
-    working: named.flatMap(({ calls: { failures, atMs }, place }) =>
-      failures === 0 ? [{ ...place, atMs }] : [],
-    ),
-  };
 }
 
 function whileReadable<T>({ thread }: Core, read: () => T[]): T[] {

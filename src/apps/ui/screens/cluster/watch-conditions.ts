@@ -81,8 +81,5 @@ function conditionOf(given: Parameters<typeof objectOf>[0]): LiveCondition {
     "kind"
   >;
   const severity = fields.severity === "warn" ? "warning" : "failure";
-  return {
-    ...texts,
-    kind: fields.category === "setup" ? "setup" : severity,
-  };
+  return { ...texts, kind: fields.category === "setup" ? "setup" : severity };
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { copyOf, withCredentials } from "#apps/server/fallback/config-copy.ts";
 import { ConfigFallback } from "#apps/server/fallback/config-fallback.ts";
+import { predictStart } from "#apps/server/fallback/next-start.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { decide, MINIMAL } from "../../../config/decide.ts";
 
@@ -179,4 +180,31 @@ test("a node on its saved configuration survives a lack of descriptors", (t) => 
     get: () => assert.fail("EMFILE: too many open files"),
   });
   assert.deepEqual([fallback.compareFiles(), fallback.hasChangedFiles()], ["invalid", false]);
+});
+
+test("a longer join list is no change that needs a restart", (t) => {
+  const joining = (...hosts: string[]) =>
+    `storage "raft" {\npath = "/data"\n${hosts.map((host) => `retry_join { leader_api_addr = "https://${host}" }\n`).join("")}}\n`;
+  const { start, file } = podWith(t, joining("a"));
+  const pod = start(joining("a"));
+  const isChangedBy = (text: string): boolean => {
+    file.text = text;
+    return pod.hasChangedFiles();
+  };
+  assert.deepEqual([joining("a", "b"), joining("a", "b") + GOOD].map(isChangedBy), [false, true]);
+});
+
+test("a pod predicts its next start from the seal in its files", async (t) => {
+  const { start, file } = podWith(t, transit());
+  const pod = start(transit());
+  const predicted: string[] = [];
+  for (const text of [transit() + GOOD, GOOD, transit("", "other"), transit() + TYPO]) {
+    file.text = text;
+    const { fault, isUncertain } = await predictStart(
+      { types: ["transit"], faultOfKeys: async () => undefined },
+      pod,
+    );
+    predicted.push(fault ? "sealed" : isUncertain ? "uncertain" : "serves");
+  }
+  assert.deepEqual(predicted, ["serves", "sealed", "uncertain", "uncertain"]);
 });

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { test } from "node:test";
-import { CONDITIONS, type ConditionName } from "#core/verification/conditions/catalog.ts";
+import { CONDITIONS } from "#core/verification/conditions/catalog.ts";
 import { sentenceOf } from "#core/verification/conditions/condition.ts";
-import { HEADINGS } from "#core/verification/conditions/listing.ts";
+import { canCause } from "#core/verification/conditions/listing.ts";
 import * as data from "#test/conditions/of-data.ts";
 import * as hosts from "#test/conditions/of-hosts.ts";
 import * as members from "#test/conditions/of-members.ts";
@@ -23,9 +23,23 @@ test("each condition has a trial on real nodes", () => {
   assert.deepEqual(tried.sort(), Object.keys(CONDITIONS).sort());
 });
 
+test("each cause is a condition or an effect, and no condition causes itself", () => {
+  const names = Object.keys(CONDITIONS);
+  const known = [...names, ...Object.values(CONDITIONS).flatMap(({ effects }) => effects)];
+  for (const [name, { follows = [] }] of Object.entries(CONDITIONS)) {
+    assert.deepEqual(
+      follows.filter((one) => !known.includes(one)),
+      [],
+    );
+    const causes = new Set(names.filter((one) => canCause(one, name)));
+    for (const cause of causes) for (const one of names) if (canCause(one, cause)) causes.add(one);
+    assert.ok(!causes.has(name), name);
+  }
+});
+
 test("the troubleshooting page lists exactly the conditions that there are", () => {
-  const rows = Object.entries(CONDITIONS).map(([name, { severity, meaning, remedy }]) => [
-    `[\`${name}\`](${linkTo(HEADINGS[name as ConditionName][1])})`,
+  const rows = Object.entries(CONDITIONS).map(([name, { page, severity, meaning, remedy }]) => [
+    `[\`${name}\`](${linkTo(page)})`,
     severity,
     `${sentenceOf(meaning)} ${remedy}`,
   ]);

@@ -77,6 +77,19 @@ test("an outdated pod is restarted only while all others serve", () => {
   ]);
 });
 
+test("an outdated pod is not restarted if its files have lost the seal, or may not start", () => {
+  const situation = situationOf(aCluster({ b: OUTDATED }));
+  const outdated = finding("configuration-not-applied", { node: "b" });
+  const lists = [
+    [outdated, finding("seal-unusable", { node: "b", mayNotReturn: true })],
+    [{ ...outdated, mayNotReturn: true }],
+  ] as const;
+  assert.deepEqual(
+    lists.map((conditions) => remedyFor(outdated, { ...situation, conditions }).action),
+    ["roll-back", "wait"],
+  );
+});
+
 test("no serving node is restarted while the seal fails everywhere", () => {
   const failing = { conditions: ["seal-unusable", "configuration-not-applied"] };
   assert.equal(

@@ -84,7 +84,11 @@ test("only a failure that keeps the leader from serving stands in for `no-leader
   const namesWith = (leader: string | undefined, name: "snapshot-failing" | "audit-blocked"): string[] => {
     const cluster = aCluster({}, "abc", { leader });
     const own = { name: "a", conditions: [{ ...finding(name, { node: "a" }), sinceMs: 0 }], cluster };
-    const reports = Object.entries({ a: own, b: { conditions: [] }, c: { conditions: [] } });
+    const reports = Object.entries({
+      a: own,
+      b: { conditions: [], cluster },
+      c: { conditions: [], cluster },
+    });
     return combine(own, new Map<string, NodeReport>(reports), 0).conditions.map((one) => one.name);
   };
   assert.deepEqual(namesWith(undefined, "snapshot-failing"), ["snapshot-failing", "no-leader"]);
@@ -97,28 +101,4 @@ test("a node that is silent because of its disk has no closed port", () => {
     found.map(({ name }) => name),
     ["quorum-at-risk"],
   );
-});
-
-test("the list of a member of version 0.6 counts for the verdict", () => {
-  const own = { name: "b", conditions: [], cluster: aCluster() };
-  const old = { conditions: [{ ...finding("disk-full", { node: "c" }), sinceMs: 0 }] };
-  const reports = new Map<string, NodeReport>(Object.entries({ a: { conditions: [] }, b: own, c: old }));
-  assert.deepEqual(combine(own, reports, 0).verdict?.needed, ["a", "b"]);
-});
-
-test("the failed calls of a former leader count until a later call succeeds", () => {
-  const place = { mount: "db/", subject: "shop" };
-  const failed = { ...finding("external-calls-failing", { ...place, lastFailureMs: 5 }), sinceMs: 0 };
-  const countAfterSuccessAt = (atMs: number): number => {
-    const own = {
-      name: "a",
-      conditions: [],
-      cluster: aCluster(),
-      leaderTerm: 1,
-      working: [{ ...place, atMs }],
-    };
-    const reports = Object.entries({ a: own, b: { conditions: [failed] }, c: { conditions: [] } });
-    return combine(own, new Map<string, NodeReport>(reports), 0).conditions.length;
-  };
-  assert.deepEqual([countAfterSuccessAt(4), countAfterSuccessAt(6)], [1, 0]);
 });

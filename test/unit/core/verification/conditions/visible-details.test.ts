@@ -21,11 +21,11 @@ const NAMING: readonly [Finding, string][] = [
   ],
 ];
 
-function shownWith(right: string, found: Finding, isRoot = false): string {
+function shownWith(right: string, found: Finding): string {
   const check = ({ operation, path }: { operation: string; path: string }) =>
     `${operation} ${path}` === right;
   return JSON.stringify(
-    visibleTo({ isRoot, requests: { check, reaches: () => true } }, { ...found, sinceMs: 0 }),
+    visibleTo({ isRoot: false, requests: { check, reaches: () => true } }, { ...found, sinceMs: 0 }),
   );
 }
 
@@ -34,9 +34,3 @@ for (const [found, right] of NAMING)
     assert.match(shownWith(right, found), /secret-name/);
     assert.doesNotMatch(shownWith("read db/creds/reader", found), /secret-name/);
   });
-
-test("a name from a member of version 0.6 is shown to root only", () => {
-  const found = finding("previous-password", IN_MOUNT);
-  assert.match(shownWith("", found, true), /secret-name/);
-  assert.doesNotMatch(shownWith("read db/config/secret-name", found), /secret-name/);
-});
