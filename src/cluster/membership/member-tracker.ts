@@ -45,6 +45,8 @@ export interface MemberTrackerOptions
   readonly isNewAtEachStart?: boolean;
   readonly store: () => Pick<KvReader, "get" | "entries">;
   readonly isSealed: () => boolean;
+  /** The node has started at another place, and may belong to a copy. */
+  readonly isMoved?: () => boolean;
   /** Why this node does not replicate, during a DR failover. */
   readonly halt: () => Halt["kind"] | undefined;
   readonly greeted: (theirs: Lineage) => void;
@@ -53,7 +55,10 @@ export interface MemberTrackerOptions
 
 export class MemberTracker {
   readonly network: PeerNetwork;
-  readonly observation = new OwnObservation(() => this.network.announce());
+  readonly observation = new OwnObservation(
+    () => this.network.announce(),
+    () => this.#options.isMoved?.() === true,
+  );
   readonly #options: MemberTrackerOptions;
   readonly #facts = new Map<number, PeerDescription>();
   /** When each connected peer connected. A lost connection removes the entry. */
@@ -89,7 +94,7 @@ export class MemberTracker {
       learned: (peer, facts) => this.#learned(peer, facts),
       recordOf: (incarnation) => this.#recordOf(incarnation),
       removed: () => this.#toldOfRemoval(),
-      storedRoutes: routeFile.read(),
+      storedRoutes: options.isMoved?.() ? [] : routeFile.read(),
       routesChanged: (routes) => {
         void routeFile.write(routes);
         this.#announceChange();

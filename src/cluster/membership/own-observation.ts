@@ -1,5 +1,6 @@
 // What this node announces to the members about its health.
 import type { Observation } from "#raft/grpc/peer-protocol.ts";
+import { MOVED } from "./node-place.ts";
 
 /** What the consensus thread knows while a request thread hangs, as one does that audits to a hung disk. */
 const OF_HANGS = { none: [], thread: ["node-unchecked"], disk: ["node-unchecked", "disk-stalled"] } as const;
@@ -8,15 +9,18 @@ export type Hang = keyof typeof OF_HANGS;
 
 export class OwnObservation {
   readonly #announce: () => void;
+  readonly #isMoved: () => boolean;
   #reported: Observation = { conditions: [], withoutRaft: [], withoutForwarding: [] };
   #hang: Hang = "none";
 
-  constructor(announce: () => void) {
+  constructor(announce: () => void, isMoved: () => boolean) {
+    this.#isMoved = isMoved;
     this.#announce = announce;
   }
 
   get current(): Observation {
     const conditions = new Set([...this.#reported.conditions, ...OF_HANGS[this.#hang]]);
+    if (this.#isMoved()) conditions.add(MOVED);
     return { ...this.#reported, conditions: [...conditions] };
   }
 

@@ -11,7 +11,7 @@ import type { Transaction } from "../state/transaction.ts";
 
 /** Exists once data of another cluster was restored here. Version 0.1.0 ignores it. */
 const COPY_KEY = clusterKey("core", "restored-copy");
-const copyRecord = jsonRecord<{ readonly isReleased: boolean }>("restored-copy", 1);
+const copyRecord = jsonRecord<{ readonly isReleased: boolean; readonly isMoved?: true }>("restored-copy", 1);
 
 /** Names the cluster whose last restore was of its own snapshot. Version 0.1.0 ignores it. */
 const ORIGINAL_KEY = clusterKey("core", "restored-original");
@@ -29,7 +29,9 @@ const snapshotRecord = jsonRecord<{ readonly takenAtMs: number }>("restored-snap
 export const HOLD_KEYS: readonly string[] = [OWNER_KEY, COPY_KEY, ORIGINAL_KEY];
 
 const RELEASE = 'if this cluster replaces the original, run "vault write -f sys/leases/release"';
-const COPY_REASON = `this data was restored from another cluster, so snapshot schedules, rotations, revocations, plugins and KMIP listeners are on hold: ${RELEASE}`;
+const HELD = `snapshot schedules, rotations, revocations, plugins and KMIP listeners are on hold: ${RELEASE}`;
+const COPY_REASON = `this data was restored from another cluster, so ${HELD}`;
+const MOVED_REASON = `all nodes have started at another place, as those of a copy do, so ${HELD}`;
 const ACCOUNTS_REASON = `this data was migrated, imported or restored from another cluster, so changes to accounts in external systems are on hold: ${RELEASE}`;
 
 /** Until this time, late statements may overwrite passwords, which are then applied again. 0: no restore. */
@@ -52,6 +54,8 @@ export interface EffectsOwnerOptions {
   pendingSnapshotMs?(): number;
   /** `originalDataId` before the last restore, if the snapshot had this cluster's root key. */
   replacedDataId(): string | undefined;
+  /** Whether this node leads from another place, and may be about to call `noteCopy`. */
+  leadsAfterMove?(): boolean;
   /** Identifies a recent DR failover, which may have lost rotations and check-outs. */
   failoverId?(): string | undefined;
 }
@@ -66,6 +70,7 @@ export class EffectsOwner {
   holdReason(): string | undefined {
     const clusterId = this.#options.clusterId();
     if (clusterId === undefined) return "this node has not joined a cluster yet";
+    if (this.#options.leadsAfterMove?.()) return MOVED_REASON;
     const owner = this.#read();
     if (owner?.clusterId === clusterId) return undefined;
     // The source of a migration names no owner if it has had no external effect yet.
@@ -77,10 +82,20 @@ export class EffectsOwner {
    * so restored data counts as a copy unless it is known to be this cluster's.
    */
   copyReason(): string | undefined {
-    const { cache, isRestorePending } = this.#options;
+    const { cache, isRestorePending, leadsAfterMove } = this.#options;
+    if (leadsAfterMove?.()) return MOVED_REASON;
     if (this.#isOwner) return undefined;
-    const isCopy = isRestorePending() || cache.read(copyRecord, COPY_KEY).value?.isReleased === false;
-    return isCopy ? COPY_REASON : undefined;
+    const copy = cache.read(copyRecord, COPY_KEY).value;
+    if (copy?.isReleased === false) return copy.isMoved ? MOVED_REASON : COPY_REASON;
+    return isRestorePending() ? COPY_REASON : undefined;
+  }
+
+  /** Holds a cluster that has started from copied volumes. It has the original's ID, so the owner gets another. */
+  noteCopy(transaction: Transaction): void {
+    transaction.write(copyRecord, COPY_KEY, { isReleased: false, isMoved: true });
+    const owner = transaction.read(ownerRecord, OWNER_KEY);
+    if (!owner || owner.clusterId !== this.#options.clusterId()) return;
+    transaction.write(ownerRecord, OWNER_KEY, { ...owner, clusterId: "original", hasStalePasswords: true });
   }
 
   /**
@@ -209,7 +224,7 @@ export class EffectsOwner {
     if (owner && owner.clusterId === this.#options.clusterId()) return;
     // A large import is committed like a restore, but has the old server's final passwords.
     const isStale = this.isRestored && (owner?.importedAtMs === undefined || this.copyReason() !== undefined);
-    this.claim(transaction, isStale);
+    this.claim(transaction, isStale || owner?.hasStalePasswords === true);
   }
 
   /** Makes this cluster the owner, so that its effects are carried out. */

@@ -87,7 +87,11 @@ function bare(data: JsonObject): Response {
 async function init(node: NodePort, call: SystemReadCall<typeof INIT>): Promise<Response> {
   if (node.isSelfInitPending()) throwInvalid(SELF_INIT_PENDING);
   if (node.sealConfig()) throw alreadyInitialized();
-  if (node.facts.initializesItself) throwInvalid(INITIALIZES_ITSELF);
+  if (node.facts.initializesItself) {
+    if (!(await node.requestSelfInit())) throwInvalid(INITIALIZES_ITSELF);
+    // The configuration declares the recovery keys and the way to log in.
+    return bare({ keys: [], keys_base64: [], root_token: "" });
+  }
   const { unsealsItself, sealType: type } = node.facts;
   const made = await node.prepareInit(initRequest(call.fields, { unsealsItself, type }));
   await node.commitInit(made);

@@ -73,6 +73,8 @@ const CELLS = [
   "leaderSinceMs",
   /** 1: this node was removed from its cluster. */
   "removed",
+  /** 1: this node has started at another place, and may belong to a copy of its cluster. */
+  "moved",
   /** The role of this node's site, as an index into `SITE_ROLES`. */
   "siteRole",
   /** 1: members have sites, so a DR failover may lose the newest entries. */

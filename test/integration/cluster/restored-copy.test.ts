@@ -1,7 +1,7 @@
 // A cluster that restores another's snapshot has no external effects until an operator releases it. The
 // original has never changed an external account, so its snapshot names no owner, like most of version 0.1.0.
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -106,4 +106,27 @@ test("a released copy is held again when it restores the original's data again",
 test("verify fails when the newest snapshot is gone", async () => {
   rmSync(new URL(await newestOf(original)));
   assert.match((await cli(original, "operator verify")).stdout, /the newest snapshot is missing/);
+});
+
+test("a cluster that starts from a copied directory at another address is held until its release", async () => {
+  const { dataDirectory } = original.node(0);
+  await original.move(() => "");
+  renameSync(dataDirectory, `${dataDirectory}.original`);
+  cpSync(`${dataDirectory}.original`, dataDirectory, { recursive: true });
+  const restart = async () => {
+    await original.node(0).restart();
+    await until("it is unsealed", async () => {
+      const { json } = await original.node(0).client.put("/v1/sys/unseal", { key: original.keys[0] });
+      return json?.sealed === false;
+    });
+  };
+  await restart();
+  assert.equal(await isHeld(original), true);
+  await until("the hold is stored", () =>
+    readFileSync(join(dataDirectory, "place.json"), "utf8").includes(String(statSync(dataDirectory).ino)),
+  );
+  await restart();
+  assert.equal(await isHeld(original), true);
+  (await rootOf(original).put("/v1/sys/leases/release")).expect(204);
+  assert.equal(await isHeld(original), false);
 });

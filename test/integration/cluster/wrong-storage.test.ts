@@ -68,6 +68,12 @@ class Pod {
   /** @returns the ID of the cluster's data */
   async serves(storage?: string): Promise<string> {
     const node = storage === undefined ? this.node : await this.start(storage);
+    if (node && storage?.includes("postgresql") && this.initialize !== "" && !this.has("served-cluster")) {
+      const { stdout, stderr } = await runCommand("operator init", {
+        environment: { VAULT_ADDR: node.address },
+      });
+      assert.match(stdout + stderr, /has no root token|already initialized/);
+    }
     const health = await until("readiness", async () =>
       (await node?.client.get("/v1/sys/health"))?.expect(200),
     );
@@ -118,6 +124,12 @@ for (const [name, newStorage] of Object.entries({ table: newTable, directory: ne
     await pod.refuses(newStorage(), EMPTY);
     assert.equal(await pod.serves(storage), id);
   });
+
+test("a node without a record initializes external storage only when asked", { skip }, async (t) => {
+  const node = await new Pod(t).start(newTable());
+  await node.printed(/the external storage is empty/);
+  assert.equal((await node.client.get("/v1/sys/init")).json.initialized, false);
+});
 
 test("a node stays sealed on another cluster's table, although it has the seal", { skip }, async (t) => {
   const [{ pod }, other] = [await served(t), await served(t)];

@@ -179,6 +179,7 @@ export class ConsensusServer {
       credentials,
       store: () => state.store,
       isSealed: () => this.#status.get("unsealed") === 0,
+      isMoved: () => this.#status.get("moved") === 1,
       random: randomBelow,
       received: (from, batch) => this.#loop.fromPeer(() => source.receive(from, batch)),
       lost: (peer) => this.#loop.fromPeer(() => source.peerLost(peer)),

@@ -46,6 +46,7 @@ export type MainMethods = QuorumMethods & {
   /** Whether the storage lacks the cluster that this node has served. */
   hasWrongStorage(): boolean;
   selfInitVote(): SelfInitVote | undefined;
+  requestSelfInit(): Promise<boolean>;
   join(target: JoinTarget): Promise<boolean>;
   /** This node's DR failover steps (cluster/membership/own-membership.ts). */
   pledge(argument: { pledge: string }): Promise<Lineage | undefined>;

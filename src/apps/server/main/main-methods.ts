@@ -73,6 +73,7 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
     prepareInit: ({ request }) => server.firstRecords.prepare(request),
     hasWrongStorage: () => server.cluster.served.mismatch !== undefined,
     selfInitVote: () => server.selfInit?.vote,
+    requestSelfInit: async () => (await server.selfInit?.request()) ?? false,
     initialized: () => server.firstRecords.committed(),
   };
 }

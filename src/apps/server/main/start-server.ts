@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import { RejectionLog } from "#cluster/membership/network/rejection-log.ts";
+import { currentPlace, isElsewhere, recordedPlace, recordPlace } from "#cluster/membership/node-place.ts";
 import { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";
@@ -77,7 +78,7 @@ export async function startServer(
   const disk = await watchDisk(options, status);
   checkIdentityFiles(dataDirectory, logger);
   const identity = await OwnIdentity.open(settings);
-  if (identity.isRemoved) status.set("removed", 1);
+  noteIdentity(options, identity, status);
   const seals = await options.openSeals(logger);
   // Rejects invalid blocks before any thread starts.
   const { declared: auditDevices } = auditSettings(config);
@@ -126,6 +127,31 @@ export async function startServer(
     options.reportFailure(error);
     await abandonStart(threads);
     throw error;
+  }
+}
+
+function noteIdentity(
+  { config, settings, logger }: StartOptions,
+  identity: OwnIdentity,
+  status: NodeStatus,
+): void {
+  if (identity.isRemoved) status.set("removed", 1);
+  if (config.storage.path === undefined || config.storage.sharedStore !== undefined) return;
+  const { dataDirectory, addresses } = settings;
+  const [before, now] = [recordedPlace(dataDirectory), currentPlace(dataDirectory, addresses.clusterAddr)];
+  if (identity.record.cluster && before && isElsewhere(before, now)) {
+    logger.info("this node's data last ran at another place", {
+      before: JSON.stringify(before),
+      now: JSON.stringify(now),
+    });
+    status.set("moved", 1);
+    return;
+  }
+  try {
+    recordPlace(dataDirectory, now);
+  } catch (error) {
+    // A node must start on a full disk.
+    logger.warn("cannot record this node's place", { error: String(error) });
   }
 }
 
@@ -250,8 +276,6 @@ function readServedCluster(
   const isShared = config.storage.sharedStore !== undefined;
   // Storage in memory is empty at every start.
   const path = isShared || config.storage.path ? earlier.path : undefined;
-  if (isShared && config.selfInit && path === undefined)
-    logger.warn("without COFFER_SERVED_CLUSTER, this node initializes a new cluster in any empty storage");
   return new ServedCluster({
     path,
     // Raft nodes ask each other, and the record would outlive the volumes that hold their cluster.
@@ -293,7 +317,7 @@ function createInitializers(
 }
 
 function createSelfInit(
-  { config, settings, logger }: StartOptions,
+  { config, settings, earlier, logger }: StartOptions,
   { identity, store, threads }: OpenedState,
   {
     firstRecords,
@@ -304,6 +328,8 @@ function createSelfInit(
   if (!config.selfInit || config.selfInit.isDev || config.storage.cluster?.joinsAsNonVoter) return undefined;
   return new SelfInitializer({
     declared: config.selfInit,
+    // Without the release's record, empty external storage may as well be a misspelled table.
+    awaitsRequest: config.storage.sharedStore !== undefined && earlier.release === undefined,
     peers: targets,
     readSize: config.storage.sharedStore ? undefined : sizeReader(config.serviceRegistration),
     identity,

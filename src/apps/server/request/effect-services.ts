@@ -125,6 +125,7 @@ function createOwner(
     clusterId,
     oldestVersion: () => oldestVersion(dependencies.store),
     wasRestored: () => status.get("restoredAt") > 0,
+    leadsAfterMove: () => status.get("moved") === 1 && status.role === "leader",
     wasMigrated: () => dependencies.store.get(MIGRATED_KEY) !== undefined,
     isRestorePending: () => isRestorePendingIn(cache),
     pendingSnapshotMs: () => cache.read(ticketRecord, TICKET_KEY).value?.number ?? 0,

@@ -23,6 +23,7 @@ import { KmipListeners } from "./kmip/kmip-listeners.ts";
 import { type BackgroundTask, LeaderTaskRunner } from "./leader-task-runner.ts";
 import { leaderTasks } from "./leader-tasks.ts";
 import { admissionOptions } from "./membership-parts.ts";
+import { settleMove } from "./moved-node.ts";
 import { NodeVerification } from "./node-verification.ts";
 import { serverCloudAccess } from "./own-cloud-identity.ts";
 import type { NodeRequester } from "./requests-of-node.ts";
@@ -43,6 +44,7 @@ export class NodeTasks {
   readonly #certificates: ListenerCertificates;
   readonly #verification: NodeVerification;
   readonly #kmip: KmipListeners;
+  readonly #closing = new AbortController();
 
   constructor(options: NodeTasksOptions) {
     this.#options = options;
@@ -60,6 +62,7 @@ export class NodeTasks {
       data.sharesStore ? admissionTask(admission) : ownRecordTask(admission),
       schedules,
     );
+    void settleMove(data, core, peers, this.#closing.signal);
     this.#certificates = this.#startCertificates();
     this.#kmip = new KmipListeners({
       thread,
@@ -101,6 +104,7 @@ export class NodeTasks {
 
   /** Must be called after `endRenewals`. */
   async close(): Promise<void> {
+    this.#closing.abort();
     this.#application?.close();
     await this.#verification.close();
     await this.#leaderTasks.close();

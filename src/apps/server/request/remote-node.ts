@@ -75,6 +75,10 @@ export class RemoteNode implements NodePort, JoiningPort {
     return this.#options.main.call("hasWrongStorage");
   }
 
+  requestSelfInit(): Promise<boolean> {
+    return this.#options.main.call("requestSelfInit");
+  }
+
   selfInitVote(): Promise<SelfInitVote | undefined> {
     return this.#options.main.call("selfInitVote");
   }

@@ -20,6 +20,8 @@ import type { ServedCluster } from "./served-cluster.ts";
 
 export interface SelfInitializerOptions {
   readonly declared: SelfInitOptions;
+  /** The node creates a cluster only on `operator init`. */
+  readonly awaitsRequest?: boolean;
   /** All `retry_join` addresses, including this node's. */
   readonly peers: readonly JoinTarget[];
   /** `undefined`: the nodes are not the pods of a known StatefulSet. */
@@ -38,6 +40,8 @@ const RETRY: Backoff = { firstMs: 100, maxMs: 2000, factor: 1.5 };
 /** Nodes that start together wait for each other, which deserves no warning. */
 const STARTUP_MS = 15_000;
 const REPEAT_WARNING_MS = 60_000;
+const AWAITS_REQUEST =
+  'the external storage is empty. If this is a new cluster, run "coffer operator init" once. Otherwise, correct the storage configuration';
 
 export class SelfInitializer {
   readonly #options: SelfInitializerOptions;
@@ -59,6 +63,14 @@ export class SelfInitializer {
     void this.#run(this.#closing.signal);
   }
 
+  /** For `operator init`. @returns false if the node needs no request @throws VaultError */
+  async request(): Promise<boolean> {
+    if (!this.#options.awaitsRequest) return false;
+    const reason = await this.#round({ isRequested: true });
+    if (reason !== undefined) throwInvalid(reason);
+    return true;
+  }
+
   close(): void {
     this.#closing.abort();
   }
@@ -77,7 +89,7 @@ export class SelfInitializer {
     for (let attempt = 1; !this.#isDone; attempt++) {
       try {
         const reason = await this.#round();
-        const isLate = systemClock.monotonicMs() - startedAtMs > STARTUP_MS;
+        const isLate = reason === AWAITS_REQUEST || systemClock.monotonicMs() - startedAtMs > STARTUP_MS;
         if (reason !== undefined)
           this.#report(isLate ? "warn" : "debug", "self-initialization is waiting", reason);
       } catch (error) {
@@ -89,9 +101,10 @@ export class SelfInitializer {
   }
 
   /** @returns what this node waits for @throws if its inputs are missing, or the initialization fails */
-  async #round(): Promise<string | undefined> {
+  async #round({ isRequested = false } = {}): Promise<string | undefined> {
     const { declared, peers, identity, site, inputs, initialize, readSize, served } = this.#options;
     if (served.hasServed) return served.mismatch;
+    if (this.#options.awaitsRequest && !isRequested) return AWAITS_REQUEST;
     const probes = await Promise.all(peers.map(probePeer));
     if (this.#isDone) return undefined;
     const { incarnation, nodeId, cluster } = identity.record;

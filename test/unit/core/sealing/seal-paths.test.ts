@@ -17,7 +17,10 @@ const FACTS = {
   initializesItself: false,
 } as NodeFacts;
 const WITH_KMS = { facts: { ...FACTS, sealType: "awskms", unsealsItself: true } };
-const SELF_INITIALIZING = { facts: { ...FACTS, initializesItself: true } };
+const SELF_INITIALIZING = {
+  facts: { ...FACTS, initializesItself: true },
+  requestSelfInit: async () => false,
+};
 const UNSEALED = { isSealed: () => false, sealConfig: () => CONFIG, cluster: () => ({ name: "c", id: "i" }) };
 
 /** A node that is not initialized, unless `state` says otherwise. */

@@ -1,8 +1,10 @@
 // `operator init`: generates the keys of a new cluster and prints them once.
+import { setTimeout as delay } from "node:timers/promises";
 import { type FlagSet, type FlagValues, integerFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { isJsonObject, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
@@ -63,11 +65,30 @@ export const init = defineCommand({
     const made = await call.attempt("Error initializing", initializing);
     if (!isJsonObject(made)) throw new CliError("Error initializing: the server's response is empty", 2);
     const response = initMembers(made, request);
+    const initializesItself = response.root_token === "";
+    if (initializesItself) await untilSelfInitialized(call, client);
     if (!call.isHumanReadable) return await printData(call, response, "fixed");
-    printInitResponse(call, response, request.recovery_unseals === true);
+    if (initializesItself)
+      call.say("Success! The cluster has run its initialize blocks, and has no root token.");
+    else printInitResponse(call, response, request.recovery_unseals === true);
     return 0;
   },
 });
+
+const SELF_INIT_MS = 60_000;
+const POLL_MS = 500;
+
+async function untilSelfInitialized(call: Call<FlagSet>, client: VaultClient): Promise<void> {
+  for (let waitedMs = 0; waitedMs < SELF_INIT_MS; waitedMs += POLL_MS) {
+    const state = await call.attempt("Error initializing", client.json({ method: "GET", path: "sys/init" }));
+    if (isJsonObject(state) && state.initialized === true) return;
+    await delay(POLL_MS);
+  }
+  throw new CliError(
+    "Error initializing: the initialize blocks have not finished after a minute; see the server's log",
+    2,
+  );
+}
 
 async function printInitStatus(call: Call<FlagSet>): Promise<number> {
   const response = await checked(call, "initialization status", (client) =>

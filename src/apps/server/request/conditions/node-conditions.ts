@@ -42,6 +42,7 @@ const WATCHED: readonly StatusCell[] = [
   "stateDamaged",
   "repairsState",
   "halted",
+  "moved",
   "storeFault",
 ];
 /** Long enough for a pending probe to count as a slow write. */
@@ -179,7 +180,8 @@ export class NodeConditions {
   }
 
   #announce(observation: Observation): void {
-    const text = JSON.stringify(observation);
+    // The consensus thread adds whether the node has moved.
+    const text = JSON.stringify([observation, this.#core.thread.status.get("moved")]);
     if (text === this.#announced) return;
     this.#announced = text;
     this.#consensus.call("announce", observation).catch((error) => this.#logFailure(error));

@@ -53,7 +53,8 @@ export const OF_DATA = {
     page: "operate/backup.md#release-a-restored-cluster",
     severity: "warn",
     effects: [],
-    meaning: "revocations and rotations are on hold after a restore or an import",
+    meaning:
+      "revocations and rotations are on hold after a restore, an import or a start from copied volumes",
     remedy: "Stop the original cluster, then run `vault write -f sys/leases/release`.",
   },
   "work-set-aside": {
