@@ -38,14 +38,14 @@ test("each cause is a condition or an effect, and no condition causes itself", (
 });
 
 test("the troubleshooting page lists exactly the conditions that there are", () => {
-  const rows = Object.entries(CONDITIONS).map(([name, { page, severity, meaning, remedy }]) => [
+  const rows = Object.entries(CONDITIONS).map(([name, { page, severity, meaning }]) => [
     `[\`${name}\`](${linkTo(page)})`,
     severity,
-    `${sentenceOf(meaning)} ${remedy}`,
+    sentenceOf(meaning),
   ]);
   const text = readFileSync(FILE, "utf8");
   assert.match(text, MADE);
-  const lines = table(["Condition", "Severity", "Meaning and remedy"], rows).join("\n");
+  const lines = table(["Condition", "Severity", "Meaning"], rows).join("\n");
   const renewed = text.replace(MADE, (_, begin, end) => `${begin}\n${lines}\n${end}`);
   if (process.env.UPDATE_DOCS === "1") writeFileSync(FILE, renewed);
   else assert.equal(text, renewed, "run npm run generate");
