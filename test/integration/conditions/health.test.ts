@@ -111,7 +111,7 @@ test("a rate limit that is used up is reported, and does not limit the report", 
   await read();
   const { conditions } = await until("the report", async () => {
     const health = await healthOf(first, cluster.rootToken);
-    return health.conditions.length > 0 && health;
+    return health.conditions.length > 0 ? health : undefined;
   });
   assert.deepEqual(
     conditions.map(({ name, severity, mount, subject }) => [name, severity, mount, subject]),
