@@ -185,9 +185,6 @@ export namespace coffer {
                 /** NodeReport leaderTerm. */
                 leaderTerm: (number|null);
 
-                /** NodeReport working. */
-                working: coffer.members.v1.WorkingSystem[];
-
                 /**
                  * Creates a new NodeReport instance using the specified properties.
                  * @param [properties] Properties to set
@@ -228,9 +225,6 @@ export namespace coffer {
 
                     /** NodeReport leaderTerm */
                     leaderTerm?: (number|null);
-
-                    /** NodeReport working */
-                    working?: coffer.members.v1.WorkingSystem.$Properties[];
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -283,8 +277,8 @@ export namespace coffer {
                 /** Condition object. */
                 object: (coffer.members.v1.NamedObject|null);
 
-                /** Condition lastFailureMs. */
-                lastFailureMs: (number|null);
+                /** Condition mayNotReturn. */
+                mayNotReturn: (boolean|null);
 
                 /** Condition sinceMs. */
                 sinceMs: (number|null);
@@ -345,8 +339,8 @@ export namespace coffer {
                     /** Condition object */
                     object?: (coffer.members.v1.NamedObject.$Properties|null);
 
-                    /** Condition lastFailureMs */
-                    lastFailureMs?: (number|null);
+                    /** Condition mayNotReturn */
+                    mayNotReturn?: (boolean|null);
 
                     /** Condition sinceMs */
                     sinceMs?: (number|null);
@@ -499,83 +493,6 @@ export namespace coffer {
 
                 /** Shape of a Namespace. */
                 type $Shape = coffer.members.v1.Namespace.$Properties;
-            }
-
-            /**
-             * Properties of a WorkingSystem.
-             * @deprecated Use coffer.members.v1.WorkingSystem.$Properties instead.
-             */
-            interface IWorkingSystem extends coffer.members.v1.WorkingSystem.$Properties {
-            }
-
-            /** Represents a WorkingSystem. */
-            class WorkingSystem {
-
-                /**
-                 * Constructs a new WorkingSystem.
-                 * @param [properties] Properties to set
-                 */
-                constructor(properties?: coffer.members.v1.WorkingSystem.$Properties);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-
-                /** WorkingSystem mount. */
-                mount: (string|null);
-
-                /** WorkingSystem subject. */
-                subject: (string|null);
-
-                /** WorkingSystem atMs. */
-                atMs: (number|null);
-
-                /**
-                 * Creates a new WorkingSystem instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns WorkingSystem instance
-                 */
-                static create(properties: coffer.members.v1.WorkingSystem.$Shape): coffer.members.v1.WorkingSystem & coffer.members.v1.WorkingSystem.$Shape;
-                static create(properties?: coffer.members.v1.WorkingSystem.$Properties): coffer.members.v1.WorkingSystem;
-
-                /**
-                 * Encodes the specified WorkingSystem message. Does not implicitly {@link coffer.members.v1.WorkingSystem.verify|verify} messages.
-                 * @param message WorkingSystem message or plain object to encode
-                 * @param [writer] Writer to encode to
-                 * @returns Writer
-                 */
-                static encode(message: coffer.members.v1.WorkingSystem.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-                /**
-                 * Decodes a WorkingSystem message from the specified reader or buffer.
-                 * @param reader Reader or buffer to decode from
-                 * @param [length] Message length if known beforehand
-                 * @returns {coffer.members.v1.WorkingSystem & coffer.members.v1.WorkingSystem.$Shape} WorkingSystem
-                 * @throws {Error} If the payload is not a reader or valid buffer
-                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
-                 */
-                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.members.v1.WorkingSystem & coffer.members.v1.WorkingSystem.$Shape;
-            }
-
-            namespace WorkingSystem {
-
-                /** Properties of a WorkingSystem. */
-                interface $Properties {
-
-                    /** WorkingSystem mount */
-                    mount?: (string|null);
-
-                    /** WorkingSystem subject */
-                    subject?: (string|null);
-
-                    /** WorkingSystem atMs */
-                    atMs?: (number|null);
-
-                    /** Unknown fields preserved while decoding when enabled */
-                    $unknowns?: Uint8Array[];
-                }
-
-                /** Shape of a WorkingSystem. */
-                type $Shape = coffer.members.v1.WorkingSystem.$Properties;
             }
 
             /**

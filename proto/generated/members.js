@@ -218,7 +218,6 @@ export const coffer = $root.coffer = (() => {
 
                 const NodeReport = function (properties) {
                     this.conditions = [];
-                    this.working = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -230,8 +229,6 @@ export const coffer = $root.coffer = (() => {
                 NodeReport.prototype.cluster = null;
 
                 NodeReport.prototype.leaderTerm = null;
-
-                NodeReport.prototype.working = $util.emptyArray;
 
                 NodeReport.create = function(properties) {
                     return new NodeReport(properties);
@@ -251,9 +248,6 @@ export const coffer = $root.coffer = (() => {
                         $root.coffer.members.v1.ObservedCluster.encode(message.cluster, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                     if (message.leaderTerm != null && $Object.hasOwnProperty.call(message, "leaderTerm"))
                         writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.leaderTerm);
-                    if (message.working != null && message.working.length)
-                        for (let i = 0; i < message.working.length; ++i)
-                            $root.coffer.members.v1.WorkingSystem.encode(message.working[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -307,14 +301,6 @@ export const coffer = $root.coffer = (() => {
                                 message.leaderTerm = reader.uint64();
                                 continue;
                             }
-                        case 4: {
-                                if (wireType !== 2)
-                                    break;
-                                if (!(message.working && message.working.length))
-                                    message.working = [];
-                                message.working.push($root.coffer.members.v1.WorkingSystem.decode(reader, reader.size(), $undefined, _depth + 1));
-                                continue;
-                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -360,7 +346,7 @@ export const coffer = $root.coffer = (() => {
 
                 Condition.prototype.object = null;
 
-                Condition.prototype.lastFailureMs = null;
+                Condition.prototype.mayNotReturn = null;
 
                 Condition.prototype.sinceMs = null;
 
@@ -391,8 +377,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 7, wireType 2 =*/58).string(message.subject);
                     if (message.object != null && $Object.hasOwnProperty.call(message, "object"))
                         $root.coffer.members.v1.NamedObject.encode(message.object, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
-                    if (message.lastFailureMs != null && $Object.hasOwnProperty.call(message, "lastFailureMs"))
-                        writer.uint32(/* id 9, wireType 1 =*/73).double(message.lastFailureMs);
+                    if (message.mayNotReturn != null && $Object.hasOwnProperty.call(message, "mayNotReturn"))
+                        writer.uint32(/* id 9, wireType 0 =*/72).bool(message.mayNotReturn);
                     if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
                         writer.uint32(/* id 10, wireType 1 =*/81).double(message.sinceMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -477,9 +463,9 @@ export const coffer = $root.coffer = (() => {
                                 continue;
                             }
                         case 9: {
-                                if (wireType !== 1)
+                                if (wireType !== 0)
                                     break;
-                                message.lastFailureMs = reader.double();
+                                message.mayNotReturn = reader.bool();
                                 continue;
                             }
                         case 10: {
@@ -696,109 +682,6 @@ export const coffer = $root.coffer = (() => {
                 };
 
                 return Namespace;
-            })();
-
-            v1.WorkingSystem = (function() {
-
-                const WorkingSystem = function (properties) {
-                    if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
-                };
-
-                WorkingSystem.prototype.mount = null;
-
-                WorkingSystem.prototype.subject = null;
-
-                WorkingSystem.prototype.atMs = null;
-
-                WorkingSystem.create = function(properties) {
-                    return new WorkingSystem(properties);
-                };
-
-                WorkingSystem.encode = function (message, writer, _depth) {
-                    if (!writer)
-                        writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.mount != null && $Object.hasOwnProperty.call(message, "mount"))
-                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.mount);
-                    if (message.subject != null && $Object.hasOwnProperty.call(message, "subject"))
-                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.subject);
-                    if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
-                        writer.uint32(/* id 3, wireType 1 =*/25).double(message.atMs);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
-                    return writer;
-                };
-
-                WorkingSystem.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    let end, message;
-                    if (length === $undefined)
-                        end = reader.len;
-                    else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
-                        length = reader.len;
-                        reader.len = end;
-                    }
-                    message = _target || new $root.coffer.members.v1.WorkingSystem();
-                    while (reader.pos < end) {
-                        let start = reader.pos;
-                        let tag = reader.tag();
-                        if (tag === _end) {
-                            _end = $undefined;
-                            break;
-                        }
-                        let wireType = tag & 7;
-                        switch (tag >>>= 3) {
-                        case 1: {
-                                if (wireType !== 2)
-                                    break;
-                                message.mount = reader.stringVerify();
-                                continue;
-                            }
-                        case 2: {
-                                if (wireType !== 2)
-                                    break;
-                                message.subject = reader.stringVerify();
-                                continue;
-                            }
-                        case 3: {
-                                if (wireType !== 1)
-                                    break;
-                                message.atMs = reader.double();
-                                continue;
-                            }
-                        }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
-                    }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
-                    return message;
-                };
-
-                return WorkingSystem;
             })();
 
             v1.ObservedCluster = (function() {

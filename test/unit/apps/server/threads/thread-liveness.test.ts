@@ -64,7 +64,10 @@ test("a thread that serves requests does not hang, even if its timers cannot run
 
 test("a node whose request thread hangs still announces its hung disk", () => {
   const announced = (logWaitMs: number, quietMs: number) => {
-    const observation = new OwnObservation(() => {});
+    const observation = new OwnObservation(
+      () => {},
+      () => false,
+    );
     observation.setHang(hangOf({ get: (cell) => (cell === "logWaitMs" ? logWaitMs : 0) }, quietMs));
     return observation.current.conditions;
   };

@@ -9,6 +9,7 @@ import { ForwardError, RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { decodeRequest, encodeRequest } from "#cluster/forwarding/wire/forwarded-request.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
+import { aCluster } from "#test/conditions/observed-clusters.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { aForwardingPair, keyOf } from "#test/forwarding/forwarding-pair.ts";
 
@@ -45,7 +46,7 @@ for (const isOld of [false, true]) {
   const member = isOld ? "a 0.7.0 member" : "a member";
   for (const [name, request, response] of [
     ["Figures", {}, { requests: 0, requestMs: 1.5, forwarded: 2, freeBytes: 2 ** 40, storedBytes: 4 }],
-    ["Conditions", {}, { conditions: [{ name: "sealed", cause: "", sinceMs: 0 }], working: [] }],
+    ["Conditions", {}, { conditions: [{ name: "sealed", cause: "", sinceMs: 0, mayNotReturn: true }] }],
     [
       "SearchActivity",
       { ...QUERY, limit: 5, rightsPaths: { sys: ["policy/:name"] } },
@@ -99,7 +100,7 @@ test("nothing is sent to a member without the same root key", async () => {
 });
 
 test("a member's certificate is not enough, even while that member has proved itself elsewhere", async () => {
-  await using pair = await aPair({ Conditions: async () => ({}) });
+  await using pair = await aPair({ Conditions: async () => ({ conditions: [], cluster: aCluster() }) });
   await pair.call("Conditions", {});
   const session = new GrpcSession({ socket: await pair.dial(), maxMessageBytes: 1000, onClose() {} });
   const never = new Promise<void>(() => {});
