@@ -32,8 +32,8 @@ type Versions = Readonly<Record<string, string>>;
 
 function packagesOf(folder: string): Versions {
   const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Record<string, Versions>;
-  const { dependencies, devDependencies, optionalDependencies } = manifest;
-  return { ...dependencies, ...devDependencies, ...optionalDependencies };
+  const { dependencies, devDependencies } = manifest;
+  return { ...dependencies, ...devDependencies };
 }
 
 /** The packages of this checkout serve an earlier one that names the same versions: an installation takes a minute. */

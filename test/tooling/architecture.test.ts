@@ -21,7 +21,7 @@ import { test } from "node:test";
 const CRUISER = "node_modules/dependency-cruiser/bin/dependency-cruiser.mjs";
 const LAYERS = JSON.parse(readFileSync("layers.json", "utf8")) as Record<string, string[]>;
 const FOLDERS =
-  "lib raft storage sdk integrations physical seals plugins engines auth config core cluster http-api backup vault-import apps".split(
+  "lib raft storage sdk integrations physical seals plugins engines auth config core cluster http-api backup vault-import migrations apps".split(
     " ",
   );
 
@@ -138,8 +138,10 @@ test("unit tests mirror the source tree", () => {
   assert.deepEqual(strays, []);
 });
 
-test("each of the 17 source folders imports only the folders before it", () => {
-  const rank = (layer: string): number => FOLDERS.indexOf(layer.split("/")[0] ?? "");
+test("each of the 18 source folders imports only the folders before it", () => {
+  // Decoders of earlier formats are pure, so that whoever stores a record can import them.
+  const rank = (layer: string): number =>
+    layer === "migrations/records" ? 0 : FOLDERS.indexOf(layer.split("/")[0] ?? "");
   const upward = Object.entries(LAYERS).flatMap(([layer, allowed]) =>
     allowed.filter((other) => rank(other) > rank(layer)).map((other) => `${layer} imports ${other}`),
   );

@@ -7,6 +7,7 @@ import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import type { RevocationList } from "#lib/crypto/x509/read-revocation-list.ts";
 import { isSignedAllowingSha1 } from "#lib/crypto/x509/signer.ts";
+import { earlierRevocationLists } from "#migrations/records/revocation-list.ts";
 import { mapInSlices, type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -24,7 +25,7 @@ import {
 import { certificatesOf, ROLES, readRole } from "./role.ts";
 
 export interface StoredList {
-  /** Early releases kept the numbers here, in hexadecimal. */
+  /** A set of hexadecimal numbers in versions 1 and 2 of the record. */
   readonly serials: SerialParts | ReadonlySet<string>;
   /** Absent: it was uploaded. */
   readonly source?: ListSource;
@@ -38,8 +39,6 @@ export interface ListSource {
   readonly fetchedAtMs: number;
 }
 
-const setOf = (text: string): ReadonlySet<string> => new Set(text.split(" ").filter(Boolean));
-
 export const listRecord = bytesCodec<StoredList>(
   "cert-revocation-list",
   3,
@@ -47,17 +46,7 @@ export const listRecord = bytesCodec<StoredList>(
     encode: (out, list) => out.text(JSON.stringify(list)),
     decode: (content) => JSON.parse(utf8Text(content)) as StoredList,
   },
-  {
-    1: (content) => ({ serials: setOf(utf8Text(content)) }),
-    2(content) {
-      const [source = "", serials = ""] = utf8Text(content).split("\n");
-      const { url, ...times } = (JSON.parse(source) ?? {}) as Partial<ListSource>;
-      return {
-        serials: setOf(serials),
-        ...(url !== undefined && { source: { url, ...times } as ListSource }),
-      };
-    },
-  },
+  earlierRevocationLists,
 );
 export const LISTS = "revoked/";
 const partsOf = (name: string): string => `${LISTS}${name}/`;

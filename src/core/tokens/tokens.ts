@@ -36,7 +36,7 @@ import { inheritedPolicies } from "./identity-limit.ts";
 import { loginToken, noTokenYet } from "./login-token.ts";
 import { RestoredTokens } from "./restored-tokens.ts";
 import type { CubbyholePrefix, LoginRenewal, MountService, PolicyService } from "./services.ts";
-import { TokenDelegation } from "./token-delegation.ts";
+import { type DelegationOptions, type DelegatorCompletion, TokenDelegation } from "./token-delegation.ts";
 import { TokenFinder } from "./token-finder.ts";
 import type { TokenIdHasher } from "./token-id-hasher.ts";
 import { TokenIdentifier } from "./token-identifier.ts";
@@ -66,6 +66,8 @@ export interface TokensOptions
   leases: readonly TokenLeaseRevoker[];
   /** When a restore counts as a renewal of what expires at that time; 0: it does not. */
   graceFromMs(expiresAtMs: number, nowMs: number): number;
+  /** Completes stored delegators that name no token. */
+  earlierDelegators(options: DelegationOptions): DelegatorCompletion;
 }
 
 export class Tokens implements TokenService {
@@ -122,7 +124,8 @@ export class Tokens implements TokenService {
     this.jobKinds = [this.#revocation, tidy, revocationBelow] as JobKind[];
     this.expiry = new ExpiredTokens({ records, revocation: this.#revocation });
     const [finder, issuer, revocation] = [this.#finder, this.#issuer, this.#revocation];
-    this.delegations = new TokenDelegation({ delegations, policies: options.policies, finder, read });
+    const delegating = { delegations, policies: options.policies, finder, read };
+    this.delegations = new TokenDelegation(delegating, options.earlierDelegators(delegating));
     this.mountLogins = mountLogins({ records, revocation });
     this.paths = tokenPaths({ ...options, records, finder, issuer, revocation, tidy });
     this.leases = new TokenLeases({ records, revocation, revocationBelow, jobs });

@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { mkdir, rename, rm, utimes } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
+import { untruncatedName } from "#migrations/records/state-pointer.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
 import { StateDamageError } from "../storage-errors.ts";
 import { jsonMembers } from "./json-members.ts";
@@ -102,9 +103,9 @@ function nameInUse(dataDirectory: string): string {
   if (typeof format !== "number") throw damagedPointer(path);
   if (format !== FORMAT) throw new UnknownFormatError(path, format);
   if (typeof folder === "string" && FOLDER.test(folder)) return folder;
-  // Up to 0.2.0, a data directory such as `./data` or `/data/` made the name lose its first letters.
-  const [name, other] = folders(dataDirectory).filter((one) => one !== FIRST && one.endsWith(String(folder)));
-  if (name === undefined || other !== undefined) throw damagedPointer(path);
+  const candidates = folders(dataDirectory).filter((one) => one !== FIRST);
+  const name = untruncatedName(String(folder), candidates);
+  if (name === undefined) throw damagedPointer(path);
   return name;
 }
 

@@ -9,7 +9,6 @@ import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
 import { tablesOf } from "./live-tables.ts";
 import { requireIntactManifest } from "./manifest-damage.ts";
 import type { OpenFacts, OpenPlan } from "./plan-open.ts";
-import { findSplitKeys, markUnsplit, mayHaveSplitKeys, rewriteKeys } from "./split-keys.ts";
 import { findTableDamage } from "./table-damage.ts";
 
 // Marker files in a state directory. UNCHECKED exists from opening until the state is verified or known to be
@@ -39,13 +38,15 @@ export class StateMark {
 }
 
 /** Call before opening the directory. */
-export function readMarks(disk: Disk, directory: string): Omit<OpenFacts, "hasPeers"> {
+export function readMarks(disk: Disk, directory: string): Pick<OpenFacts, "wasDamaged" | "wasUnchecked"> {
   return {
     wasDamaged: new StateMark(disk, directory, "DAMAGED").isSet,
     wasUnchecked: new StateMark(disk, directory, "UNCHECKED").isSet,
-    mayHaveSplitKeys: mayHaveSplitKeys(disk, directory),
   };
 }
+
+/** Inspects a closed directory. @returns what to do once it is open */
+type StateMigration = (disk: Disk, directory: string, plan: OpenPlan) => (store: LevelStore) => Promise<void>;
 
 /**
  * The caller clears the mark UNCHECKED after verifying the state.
@@ -55,20 +56,20 @@ export async function openChecked(
   disk: Disk,
   options: LevelStoreOptions,
   plan: OpenPlan,
+  migration: StateMigration,
 ): Promise<LevelStore> {
   const { directory } = options;
   await requireIntactManifest(disk, directory);
   const damage = plan.beforeOpening === "all-tables" ? findTableDamage(disk, directory) : undefined;
   if (damage !== undefined) throw new StateDamageError(damage);
   if (disk.exists(directory)) new StateMark(disk, directory, "UNCHECKED").set();
-  const splitKeys = plan.rewritesSplitKeys ? findSplitKeys(disk, directory) : [];
+  const migrate = migration(disk, directory, plan);
   const store = await LevelStore.open({ ...options, isNodeState: true }).catch((error: unknown) => {
     const file = error instanceof StateDamageError && tablesOf(disk, directory).damagedFile;
     throw file ? new StateDamageError(`${file} is missing or corrupt`) : error;
   });
   try {
-    await rewriteKeys(store, splitKeys);
-    markUnsplit(disk, directory);
+    await migrate(store);
     if (plan.beforeServing === "hash-at-once") {
       await using records = store.freeze();
       for await (const _page of records.intactPages());

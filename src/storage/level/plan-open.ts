@@ -8,7 +8,7 @@ export interface OpenFacts {
   readonly wasDamaged: boolean;
   /** The last process exited before it had verified the state, perhaps because of a damaged table. */
   readonly wasUnchecked: boolean;
-  /** An earlier release opened the directory last (split-keys.ts). */
+  /** See migrations/disk/split-keys.ts. */
   readonly mayHaveSplitKeys: boolean;
 }
 

@@ -55,6 +55,7 @@ import { WrappingJwt } from "#core/wrapping/wrapping-jwt.ts";
 import { writeResponse } from "#http-api/write-response.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { EarlierDelegators } from "#migrations/state/earlier-delegators.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { KeyWork, MountContext } from "#sdk/logical/mount-context.ts";
@@ -277,6 +278,7 @@ export class TestThread {
     const { logger, disk, clock } = this.#node;
     const { cache, mounts, router } = this;
     return new Tokens({
+      earlierDelegators: (delegating) => new EarlierDelegators(delegating),
       cache,
       status: this.#node.status,
       store: disk.store,

@@ -1,5 +1,6 @@
 // Client of the broker secrets engine. Sessions and certificates are cached. Credentials are not: the cluster
 // must authorize and audit every request before the proxy sends it.
+
 import { setTimeout as delay } from "node:timers/promises";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
@@ -7,6 +8,7 @@ import { isJsonObject, type JsonObject, numberOf, textOf, textsOf } from "#lib/c
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
+import { currentFormat } from "#migrations/records/broker-service.ts";
 import { BrokerRejection, ServiceChanged } from "../broker-rejection.ts";
 import type {
   BrokerCluster,
@@ -184,11 +186,6 @@ function ownDenialText(reason: string, mount: string): string {
 
 function kept<T>(data: JsonObject, value: T): TimedValue<T> {
   return { value, ttlMs: (numberOf(data.ttl) ?? 0) * 1000 };
-}
-
-/** Services that 0.1.0 created from the telegram template lack the prefix of file downloads. */
-function currentFormat(format: string): string {
-  return format === "/bot{credential}/" ? `${format}, /file${format}` : format;
 }
 
 export function readService(name: string, data: JsonObject): Service {

@@ -11,6 +11,7 @@ import { NodeRunner } from "#cluster/repair/node-runner.ts";
 import { assert } from "#lib/base/assert.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { randomBelow } from "#lib/crypto/secure-random.ts";
+import { inheritedErrorMs, stateWrittenAtMs } from "#migrations/disk/inherited-error.ts";
 import { DiskRoom } from "#storage/disk/disk-room.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
@@ -30,7 +31,6 @@ import { RaftSource } from "./raft-source.ts";
 import { StateHolder } from "./state-holder.ts";
 import { ClockFile } from "./time/clock-file.ts";
 import { ClockReports } from "./time/clock-reports.ts";
-import { inheritedErrorMs, stateWrittenAtMs } from "./time/inherited-error.ts";
 
 export interface ConsensusServerOptions {
   readonly data: ConsensusThreadData;

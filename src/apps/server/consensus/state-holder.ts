@@ -4,6 +4,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { readPeers } from "#cluster/membership/peer-list.ts";
+import { markUnsplit, mayHaveSplitKeys, repairSplitKeys } from "#migrations/disk/split-keys.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import { DiskError } from "#storage/disk/disk.ts";
 import type { DiskRoom } from "#storage/disk/disk-room.ts";
@@ -21,7 +22,6 @@ import { explainFailure, openChecked, readMarks, StateMark } from "#storage/leve
 import { type OpenPlan, planOpen } from "#storage/level/plan-open.ts";
 import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
 import { requireNoRepair, takeRepairLock } from "#storage/level/repair-lock.ts";
-import { markUnsplit } from "#storage/level/split-keys.ts";
 import { findTableDamage, TableCheck } from "#storage/level/table-damage.ts";
 import { SPARE_NAMES } from "#storage/log/format/layout.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
@@ -75,7 +75,11 @@ export class StateHolder {
     const { dataDirectory } = options;
     const directory = stateDirectory(dataDirectory);
     await requireNoRepair(dataDirectory);
-    const plan = planOpen({ hasPeers: readPeers(dataDirectory).length > 0, ...readMarks(DISK, directory) });
+    const plan = planOpen({
+      hasPeers: readPeers(dataDirectory).length > 0,
+      mayHaveSplitKeys: mayHaveSplitKeys(DISK, directory),
+      ...readMarks(DISK, directory),
+    });
     const tables = plan.beforeServing === "checksums" ? beginTableCheck(directory, plan) : undefined;
     try {
       requireNamedState(dataDirectory);
@@ -219,7 +223,12 @@ async function openWithRoom(
 ): Promise<LevelStore> {
   const directory = stateDirectory(dataDirectory);
   const open = (): Promise<LevelStore> =>
-    openChecked(DISK, { directory, cacheBytes: BLOCK_CACHE_BYTES, memory, mustExist: false }, plan);
+    openChecked(
+      DISK,
+      { directory, cacheBytes: BLOCK_CACHE_BYTES, memory, mustExist: false },
+      plan,
+      repairSplitKeys,
+    );
   try {
     return await open();
   } catch (error) {

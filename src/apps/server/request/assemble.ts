@@ -53,6 +53,7 @@ import { writeResponse } from "#http-api/write-response.ts";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { EarlierDelegators } from "#migrations/state/earlier-delegators.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
 import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -288,6 +289,7 @@ function createTokens({ thread }: AssembleOptions, input: TokenInput): Tokens {
   const { mounts, router, effectServices, ...parts } = input;
   const { cache, store, status, barrier, transactor, logger, logTimeMs } = thread;
   return new Tokens({
+    earlierDelegators: (delegating) => new EarlierDelegators(delegating),
     cache,
     store,
     status,

@@ -1,9 +1,11 @@
 // kv version 1: the body of a write is the secret. Each path holds one.
+
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { objectOf, readMembers } from "#sdk/framework/json/body-object.ts";
+import { readMembers } from "#migrations/records/secret-members.ts";
+import { objectOf } from "#sdk/framework/json/body-object.ts";
 import { requestedPage, scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -58,7 +60,7 @@ export const valueRecord = bytesCodec<Value>(
     },
     decode: (content) => recordOf(content, (input) => new RawJson(input.raw(input.remaining))),
   },
-  { 1: (content) => recordOf(content, readMembers) },
+  { 1: (content) => recordOf(content, (input) => objectOf(readMembers(input))) },
 );
 
 function recordOf(content: Uint8Array, dataOf: (input: ByteReader) => RawJson): Value {

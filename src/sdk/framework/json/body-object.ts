@@ -1,6 +1,3 @@
-// A request body as a JSON object that preserves each value's bytes, so reads return it unchanged.
-import type { ByteReader } from "#lib/base/byte-reader.ts";
-import { utf8Text } from "#lib/base/bytes.ts";
 import { JsonText } from "#lib/base/json/json-text.ts";
 import { quotedName } from "#lib/base/json/quoted.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
@@ -15,14 +12,4 @@ export function objectOf(parameters: ReadonlyMap<string, Parameter>): RawJson {
     separator = ",";
   }
   return new RawJson(text.literal(separator === "{" ? "{}" : "}").bytes());
-}
-
-/** Decodes version 1 of these records: count(4), then name(4+n) and value(4+n) of each member. */
-export function readMembers(input: ByteReader): RawJson {
-  const members = new Map<string, RawJson>();
-  for (let left = input.u32(); left > 0; left--) {
-    const name = utf8Text(input.raw(input.u32()));
-    members.set(name, new RawJson(input.raw(input.u32())));
-  }
-  return objectOf(members);
 }

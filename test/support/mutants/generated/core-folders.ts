@@ -19,6 +19,7 @@ export const CORE_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   "src/raft/grpc/": ["unit/raft/grpc", "unit/cluster/membership/network"],
   "src/storage/": [
     "unit/storage/",
+    "unit/migrations/disk",
     "unit/apps/server/",
     "unit/backup/archive",
     "unit/backup/snapshot-reader",

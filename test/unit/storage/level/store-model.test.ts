@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Worker } from "node:worker_threads";
+import { findSplitKeys } from "#migrations/disk/split-keys.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { LevelStore, type LevelStoreOptions } from "#storage/level/level-store.ts";
-import { findSplitKeys } from "#storage/level/split-keys.ts";
 import { StoreModel } from "#test/level/store-model.ts";
 import { firstSeed } from "#test/seeds.ts";
 

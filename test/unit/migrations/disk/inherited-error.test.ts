@@ -3,7 +3,7 @@ import { mkdtempDisposableSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { inheritedErrorMs, stateWrittenAtMs } from "#apps/server/consensus/time/inherited-error.ts";
+import { inheritedErrorMs, stateWrittenAtMs } from "#migrations/disk/inherited-error.ts";
 import { encodePayload, stampLogTime } from "#storage/entry-payload.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";

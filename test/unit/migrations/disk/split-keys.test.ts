@@ -5,8 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { Level } from "level";
+import { findSplitKeys, mayHaveSplitKeys } from "#migrations/disk/split-keys.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { findSplitKeys, hasNewSplitKey, mayHaveSplitKeys } from "#storage/level/split-keys.ts";
+import { hasNewSplitKey } from "#storage/level/table-order.ts";
 import { openAsSoleNode as open } from "#test/level/open-as-sole-node.ts";
 
 const disk = new NodeDisk();

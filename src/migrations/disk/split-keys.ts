@@ -1,11 +1,14 @@
 // Finds and repairs keys whose versions LevelDB has put in the wrong tables (docs/decisions/leveldb.md).
 // Versions up to 0.2.0 left such keys behind, and any later compaction could resurrect their old values.
+
 import { join } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
-import type { Disk } from "../disk/disk.ts";
-import type { LevelStore } from "./level-store.ts";
-import { contentOf, fileReader, type LiveTable, manifestName, tablesOf } from "./live-tables.ts";
-import { damagedBlock, type KeyVersion, versionsIn } from "./table-format.ts";
+import type { Disk } from "#storage/disk/disk.ts";
+import type { LevelStore } from "#storage/level/level-store.ts";
+import { contentOf, fileReader, type LiveTable, manifestName, tablesOf } from "#storage/level/live-tables.ts";
+import type { OpenPlan } from "#storage/level/plan-open.ts";
+import { damagedBlock, type KeyVersion, versionsIn } from "#storage/level/table-format.ts";
+import { sortedLevels } from "#storage/level/table-order.ts";
 
 /**
  * Names the manifest with which a version that splits no keys last opened the directory. LevelDB starts a
@@ -55,29 +58,25 @@ export function findSplitKeys(disk: Disk, directory: string): string[] {
   return [...split].map((key) => Buffer.from(key, "latin1").toString());
 }
 
+/** A `StateMigration`. */
+export function repairSplitKeys(
+  disk: Disk,
+  directory: string,
+  plan: OpenPlan,
+): (store: LevelStore) => Promise<void> {
+  const keys = plan.rewritesSplitKeys ? findSplitKeys(disk, directory) : [];
+  return async (store) => {
+    await rewriteKeys(store, keys);
+    markUnsplit(disk, directory);
+  };
+}
+
 /** A new version hides all others. Its value comes from an iterator, which orders them even if misplaced. */
-export async function rewriteKeys(store: LevelStore, keys: readonly string[]): Promise<void> {
+async function rewriteKeys(store: LevelStore, keys: readonly string[]): Promise<void> {
   if (keys.length === 0) return;
   await using records = store.freeze();
   for (const key of keys) await store.write([{ key, value: (await records.find([key])).get(key) }]);
   await store.flush();
-}
-
-/** Whether this process has split a key, which level-database.ts rules out. Reads only the manifest. */
-export function hasNewSplitKey(disk: Disk, directory: string): boolean {
-  const openedAt = Number(manifestName(disk, directory)?.split("-")[1]);
-  const written = tablesOf(disk, directory).tables.filter(({ number }) => number > openedAt);
-  return sortedLevels(written).some((tables) =>
-    tables.some((table, at) => tables[at + 1]?.first.key === table.last.key),
-  );
-}
-
-/** Levels from 1 on, each with its tables in LevelDB's order. */
-function sortedLevels(tables: readonly LiveTable[]): LiveTable[][] {
-  const inOrder = ({ first: one }: LiveTable, { first: other }: LiveTable): number =>
-    one.key === other.key ? other.sequence - one.sequence : one.key < other.key ? -1 : 1;
-  const sorted = tables.filter(({ level }) => level > 0).sort((a, b) => a.level - b.level || inOrder(a, b));
-  return [...Map.groupBy(sorted, ({ level }) => level).values()];
 }
 
 /** Skips missing and corrupt tables, which other checks report. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aCore } from "#test/core-harness/a-core.ts";
-import { childOf } from "./stage/child-of.ts";
-import { nameOf, rewrite } from "./stage/token-state.ts";
+import { childOf } from "../../core/tokens/stage/child-of.ts";
+import { nameOf, rewrite } from "../../core/tokens/stage/token-state.ts";
 
 /** Version 0.1.0 stored delegators without a token, and tokens without a revocation stamp. */
 async function afterUpgrade() {
