@@ -9,6 +9,7 @@ import { apiOf } from "#test/installing/release-promises.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
 import { currentCommit } from "../build/current-commit.ts";
+import { recordPostgresql } from "./recording/postgresql-recording.ts";
 import { Recorder } from "./recording/recorder.ts";
 import { writeSampleData } from "./recording/sample-data.ts";
 import { ROOT_OWNS } from "./release.ts";
@@ -41,4 +42,5 @@ execFileSync("tar", ["-czf", join(folder, "data.tar.gz"), ...ROOT_OWNS, "-C", se
 writeFileSync(join(folder, "snapshot.gz"), snapshot);
 writeFileSync(join(RECORDINGS, "api.json"), `${JSON.stringify(api, null, 1)}\n`);
 writeFileSync(join(folder, "answers.json"), `${JSON.stringify({ commit, token, answers }, null, 1)}\n`);
+await recordPostgresql(commit);
 console.log(`recorded ${answers.length} responses and ${Object.keys(api).length} paths in ${folder}`);

@@ -1,18 +1,24 @@
 // Data that earlier releases stored still opens, and the newest one's routes and fields still exist.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { chmodSync, globSync, mkdirSync, mkdtempDisposableSync, readFileSync, statSync } from "node:fs";
+import { existsSync, globSync, mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { FakedClocks, missingClocks } from "#test/cluster/faked-clocks.ts";
+import { gunzipSync } from "node:zlib";
+import { missingClocks } from "#test/cluster/faked-clocks.ts";
+import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
 import {
+  clockAt,
+  POSTGRESQL_DUMP,
+  postgresqlNode,
   RECORDED_NODE,
   RECORDINGS,
   type RecordedRequest,
   type RecordedResponse,
   responseTo,
+  restoreRecording,
+  unpack,
   untilServing,
 } from "#test/installing/recording.ts";
 import { type Api, differences, removedFrom } from "#test/installing/release-promises.ts";
@@ -52,12 +58,25 @@ for (const release of releases) {
     const env = clockAt(unpack(release, folder.path) + OUTAGE_MS, folder.path);
     await using server = await ServerProcess.start({ ...RECORDED_NODE, env });
     using anonymous = clientOf(server);
-    const keys = await anonymous.put("/v1/sys/init", { recovery_shares: 1, recovery_threshold: 1 });
-    using operator = anonymous.with({ token: keys.expect(200).json.root_token });
-    await untilServing(operator);
-    (await operator.put("/v1/sys/storage/raft/snapshot-force", read("snapshot.gz"))).expect(200, 204);
+    await restoreRecording(anonymous, release);
 
     using root = anonymous.with({ token });
+    assert.deepEqual(await replay(root, answers), []);
+  });
+
+  if (!existsSync(join(RECORDINGS, release, POSTGRESQL_DUMP))) continue;
+  test(`the PostgreSQL storage of release ${release} opens`, {
+    skip: skip || postgresqlMissing(),
+  }, async (t) => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-released-"));
+    const env = clockAt(unpack(release, folder.path) + OUTAGE_MS, folder.path);
+    await using database = await Postgresql.start();
+    await database.load("recorded", gunzipSync(read(POSTGRESQL_DUMP)));
+    const node = await postgresqlNode(database.urlOf("recorded"), { folder: folder.path, env });
+    t.after(() => node.end("SIGKILL"));
+    await node.start();
+    using root = node.as(token);
+
     assert.deepEqual(await replay(root, answers), []);
   });
 }
@@ -90,21 +109,6 @@ test("a removed operation or field is reported", () => {
     "post /a/{}",
   ]);
 });
-
-/** Extracts the data directory into `folder`. @returns when it was last written */
-function unpack(release: string, folder: string): number {
-  const data = join(folder, "data");
-  mkdirSync(data);
-  execFileSync("tar", ["-xzf", join(RECORDINGS, release, "data.tar.gz"), "-C", data]);
-  chmodSync(data, 0o700);
-  const files = globSync("**/*", { cwd: data }).map((name) => statSync(join(data, name)));
-  return Math.max(...files.filter((file) => file.isFile()).map(({ mtimeMs }) => mtimeMs));
-}
-
-/** The environment of a node whose clock shows that time, so that recorded tokens never expire. */
-function clockAt(wallMs: number, folder: string): Record<string, string> {
-  return new FakedClocks(folder).environment("one", Math.round((wallMs - Date.now()) / 1000));
-}
 
 /** @returns how today's responses differ */
 async function replay(

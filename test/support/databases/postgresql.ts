@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Client } from "pg";
@@ -108,6 +109,21 @@ export class Postgresql implements AsyncDisposable {
       connection_url: `postgresql://{{username}}:{{password}}@127.0.0.1:${this.port}/postgres`,
       ...ROOT,
     };
+  }
+
+  /** Of the superuser. */
+  urlOf(database: string): string {
+    return `postgres://${ROOT.username}:${ROOT.password}@127.0.0.1:${this.port}/${database}`;
+  }
+
+  dump(database: string): Buffer {
+    return execFileSync(join(binaries(), "pg_dump"), [this.urlOf(database)], { maxBuffer: 2 ** 28 });
+  }
+
+  /** Creates a database from a dump. */
+  async load(database: string, dump: Uint8Array): Promise<void> {
+    await this.query(`CREATE DATABASE ${database}`);
+    execFileSync(join(binaries(), "psql"), ["--set=ON_ERROR_STOP=1", this.urlOf(database)], { input: dump });
   }
 
   /** Rows of a query, as the superuser unless `login` says otherwise. */
