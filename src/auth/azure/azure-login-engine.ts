@@ -53,7 +53,7 @@ interface Identity {
   readonly objectId: string;
   readonly groups: readonly string[];
   readonly metadata: Readonly<Record<string, string>>;
-  /** Absent if the login checked no machine, in imported tokens, and in those of 0.5 and earlier. */
+  /** Absent if the login checked no machine, and in imported and older tokens. */
   readonly machine?: MachinePlace;
 }
 

@@ -87,7 +87,7 @@ export interface Identity {
   readonly metadata: Readonly<Record<string, string>>;
   readonly groups: readonly string[];
   readonly lacksGroupsClaim?: true;
-  /** Absent in imported tokens, and in those of 0.5 and earlier. */
+  /** Absent in imported and older tokens. */
   readonly checked?: CheckedClaims;
 }
 

@@ -16,7 +16,7 @@ export interface LoadedSnapshot {
   /** Wall-clock time, so that a starting node can tell without the log whether the copy has expired. */
   readonly createdMs: number;
   readonly expiresMs: number;
-  /** When the snapshot was taken. Absent in records of 0.1.0. */
+  /** When the snapshot was taken. Absent in older records. */
   readonly takenMs?: number | undefined;
   /** The schedule and storage location that it came from. */
   readonly source?: SnapshotSource | undefined;

@@ -46,7 +46,7 @@ export function seriesOf(
 ): Series {
   const hash = sha256(JSON.stringify([lineageId, generation, name]));
   const number = new DataView(hash.buffer, hash.byteOffset).getUint32(0) % 1e9;
-  // Names of version 0.1.0 end in six zeros, and must match no tag.
+  // Older names end in six zeros, and must match no tag.
   return { filePrefix: file_prefix, tag: String(number % 1e6 === 0 ? number + 1 : number).padStart(9, "0") };
 }
 

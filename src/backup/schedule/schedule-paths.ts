@@ -217,7 +217,7 @@ function withKeptSecrets(fields: WriteCall["fields"], before: Schedule | undefin
   return { ...fields, ...Object.fromEntries(kept) };
 }
 
-/** Schedules that already share a location, as 0.1.0 allowed, can still be updated. */
+/** Stored schedules that already share a location can still be updated. */
 async function requireOwnLocation(
   call: WriteCall,
   { name, schedule }: Pick<NamedSchedule, "name" | "schedule">,

@@ -103,7 +103,7 @@ export interface ScheduleStatus {
     /** Problems that did not fail the run, such as a denied deletion; "": none. */
     readonly warning: string;
     readonly earlierSeries?: readonly EarlierSeries[];
-    /** The node that wrote it. Absent in records of 0.1.0. */
+    /** The node that wrote it. Absent in older records. */
     readonly node?: string;
   };
   /** Oldest first. A restore replaces it with the snapshot's, which may be of another cluster. */

@@ -389,7 +389,7 @@ export class LineageChanges {
   }
 }
 
-/** A joining node lacks its epoch's predecessors, and version 0.1.0 drops the signature. */
+/** A joining node lacks its epoch's predecessors, and a stored epoch may lack its signature. */
 function tellsMore(theirs: Lineage, own: Lineage): boolean {
   return (
     (theirs.replaced?.length ?? 0) > (own.replaced?.length ?? 0) || (!!theirs.signature && !own.signature)

@@ -93,7 +93,7 @@ function fileTarget(options: DeviceRequest["options"]): DeviceTarget {
   return { kind: "file", path, ...readMode(options.mode), ...(typeof rotation === "object" && { rotation }) };
 }
 
-/** Not for stored devices: they must keep working with whatever 0.2.0 accepted. @throws VaultError */
+/** Not for stored devices: they must keep working with whatever was accepted. @throws VaultError */
 export function checkRotation({ type, options }: Pick<DeviceRequest, "type" | "options">): void {
   const rotation = type === "file" ? readRotation(options) : undefined;
   if (typeof rotation === "string") throwInvalid(rotation);

@@ -9,11 +9,11 @@ import { OWNER_KEY, type OwnerRecord, ownerRecord } from "../state/effects-owner
 import type { StateCache } from "../state/state-cache.ts";
 import type { Transaction } from "../state/transaction.ts";
 
-/** Exists once data of another cluster was restored here. Version 0.1.0 ignores it. */
+/** Exists once data of another cluster was restored here. */
 const COPY_KEY = clusterKey("core", "restored-copy");
 const copyRecord = jsonRecord<{ readonly isReleased: boolean; readonly isMoved?: true }>("restored-copy", 1);
 
-/** Names the cluster whose last restore was of its own snapshot. Version 0.1.0 ignores it. */
+/** Names the cluster whose last restore was of its own snapshot. */
 const ORIGINAL_KEY = clusterKey("core", "restored-original");
 const originalRecord = jsonRecord<{
   readonly clusterId: string;
@@ -105,7 +105,7 @@ export class EffectsOwner {
   originalDataId(): string | undefined {
     const { cache, isRestorePending, wasRestored, clusterId } = this.#options;
     if (isRestorePending() || cache.read(copyRecord, COPY_KEY).value) return undefined;
-    // Version 0.1.0 did not mark copies, so restored data needs proof that it is this cluster's.
+    // An older copy has no mark, so restored data needs proof that it is this cluster's.
     const original = cache.read(originalRecord, ORIGINAL_KEY).value;
     return !wasRestored() || (original && original.clusterId === clusterId()) ? this.dataId() : undefined;
   }

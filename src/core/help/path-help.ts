@@ -61,7 +61,7 @@ export function helpOf({ match, mount, relative }: Route): MaybePromise<JsonObje
   });
 }
 
-/** Lets the web UI recognize a 0.1.0 leader, which does not declare what a write keeps. */
+/** Without this mark, the web UI of a 0.7.0 standby warns before each write. */
 function marked(help: JsonObject): JsonObject {
   return { ...help, openapi: { ...(help.openapi as JsonObject), "x-coffer-partialUpdates": true } };
 }

@@ -47,7 +47,7 @@ export interface CallerAlias {
   readonly mountAccessor: string;
   /** As the last login reported it. */
   readonly metadata: Readonly<Record<string, string>> | null;
-  /** The last login or renewal, to the day, and its directory groups. Absent in records of version 0.1.0. */
+  /** The last login or renewal, to the day, and its directory groups. Absent in older records. */
   readonly lastLogin?: { readonly atMs: number; readonly groups: readonly string[] };
   /** When its name or mount last changed. Earlier logins were those of another user. */
   readonly reassignedAtMs?: number;

@@ -29,7 +29,7 @@ export interface CurrentLogin {
   readonly isConfirmed: boolean;
 }
 
-/** How long an external login keeps a delegation of version 0.2.0 working. */
+/** How long an external login keeps a delegation without `followsRole` working. */
 const CONFIRMED_FOR_MS = 30 * 86_400_000;
 
 /** The folder whose records each belong to one user: `users`, or `map/users` for GitHub. */
@@ -104,7 +104,7 @@ export class LoginRecords {
     const alias = identity?.aliases.find(({ mountAccessor }) => mountAccessor === mount.accessor);
     const record = this.#recordOf(transaction, mount, origin);
     const own = this.#policiesAt(transaction, mount, record, [])?.policies ?? [];
-    // A CEL role computes its policies at login, and version 0.1.0 did not record a login's groups.
+    // A CEL role computes its policies at login, and older records lack a login's groups.
     const isMapped = this.#recordsAt(mount).some(({ policiesOfLogin }) => policiesOfLogin);
     const isReproducible = record && !record.folder.startsWith("cel/") && (!isMapped || alias?.lastLogin);
     // A child token with fewer policies must not delegate what only its parent has.

@@ -37,7 +37,7 @@ export interface DelegationService {
   reachOf(delegation: Delegation, holder: Delegate): Reach;
   /** @param name normalized */
   policyExists(namespace: string, name: string): boolean;
-  /** Adds the token that a record of version 0.1.0 does not name, if it can be found. */
+  /** Adds the token that an older record does not name, if it can be found. */
   complete(delegator: Delegator): Promise<Delegator>;
   /**
    * `user` with the delegator's read access. @throws VaultError permission_denied if the delegator is gone

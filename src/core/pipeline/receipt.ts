@@ -12,8 +12,8 @@ import type { Receipt } from "../model/services.ts";
 const NEWLINE = 10;
 
 /**
- * What the encrypted part holds. It is authenticated with the ticket's ID, so a standby of version 0.3.0,
- * which knows only `json`, cannot misread the others.
+ * What the encrypted part holds. It is authenticated with the ticket's ID, so a standby cannot misread
+ * one kind as another.
  */
 const CONTENTS = { json: EMPTY_BYTES, raw: Uint8Array.of(1), use: Uint8Array.of(2) };
 

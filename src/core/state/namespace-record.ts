@@ -18,7 +18,7 @@ export interface NamespaceRecord {
   /** Relative to the root namespace, with a trailing slash. */
   readonly path: string;
   readonly customMetadata: Readonly<Record<string, string>>;
-  /** Log time. Absent: it was imported, or created by version 0.1.0. */
+  /** Log time. Absent in imported and older namespaces. */
   readonly createdAtMs?: number;
   /** Hash of the key that unlocks its API. Absent: the API is not locked. */
   readonly unlockKeyHash?: string;

@@ -68,7 +68,7 @@ export function isRevokedByPath(
   token: TokenPath & Pick<TokenEntry, "createdAtMs" | "revocationStamp">,
 ): boolean {
   if (token.revocationStamp !== undefined) return token.revocationStamp !== revocationStamp(reader, token);
-  // Imported tokens and those of version 0.1.0 have no stamp.
+  // Imported and older tokens have no stamp.
   return revocationTimes(reader, token).some((atMs) => token.createdAtMs <= atMs);
 }
 

@@ -27,7 +27,7 @@ export interface TokenEntry {
    * later token with the same custom id.
    */
   parentAccessor?: string;
-  /** For an orphan: its ancestors. Absent in login tokens and in tokens of version 0.1.0. */
+  /** For an orphan: its ancestors. Absent in login tokens and older ones. */
   origin?: readonly TokenCreator[];
   /** The token is revoked once its path has another stamp (revoked-paths.ts). */
   revocationStamp?: number;
@@ -61,7 +61,7 @@ export interface TokenEntry {
     mountAccessor: string;
     mountUuid: string;
     internal: JsonObject;
-    /** Of its role and mount, at its last renewal or login. Absent if that was in 0.1.0 or another server. */
+    /** Of its role and mount, at its last renewal or login. Absent in imported and older tokens. */
     maxTtlSeconds?: number;
   };
   /** The last use is taken: no further requests are accepted, and the token is revoked after this one. */

@@ -18,7 +18,7 @@ export interface WriteTarget {
   readonly role?: string;
 }
 
-/** Version 0.1.0 records only `path` and `accessor`. */
+/** Older notes have only `path` and `accessor`. */
 export interface RequestNote {
   /** Includes the namespace. "": no request path is known. */
   readonly path: string;

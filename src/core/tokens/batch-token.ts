@@ -67,10 +67,9 @@ function entryBytes(entry: TokenEntry, rewoundMs: number): Uint8Array {
   const parent = entry.parent === undefined ? undefined : decodeBase64Url(entry.parent);
   out.u8(parent?.length ?? 0).raw(parent ?? new Uint8Array(0));
   writeText(out, entry.parentAccessor ?? "");
-  // Version 0.1.0 ignores what follows. In its tokens there is padding here, or nothing.
+  // Older tokens have padding in place of each of the following fields, or nothing.
   writeNumber(out, entry.revocationStamp === undefined ? 0 : entry.revocationStamp + 1);
   writeTexts(out, entry.origin?.flatMap(({ accessor, entityId }) => [accessor, entityId]) ?? []);
-  // Versions before 0.6 ignore this, and have padding here, or nothing.
   writeNumber(out, Math.ceil(rewoundMs / 1000) + 1);
   writeLoginAlias(out, entry);
   if (out.length < LEAST_BYTES) out.raw(new Uint8Array(LEAST_BYTES - out.length));

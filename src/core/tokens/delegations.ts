@@ -82,7 +82,7 @@ interface Held {
 
 /** Bounds the search for the login behind a token. */
 const MAX_ANCESTORS = 1000;
-/** A new record version would instead lock the recipient out of 0.1.0, even after the grant has expired. */
+/** Stored in place of a limited token's entity, so that code that ignores the limit finds nobody. */
 const NO_SUCH_ENTITY = "limited-token";
 
 export class Delegations {
@@ -211,9 +211,9 @@ export class Delegations {
     if ((login || identity) && current.length === 0) return undefined;
     if (isTokenRoleDeleted(delegator, transaction) || this.#hasLostAncestor(delegator, transaction))
       return undefined;
-    // Version 0.1.0 stored no token. Any other delegator without a login depends on the token.
+    // Older records name no token. Any other delegator without a login depends on the token.
     if (!isValid && !login && delegator.token) return undefined;
-    // Only records of version 0.2.0 need a recent login, so that those that have stopped do not resume.
+    // Only older records need a recent login, so that those that have stopped do not resume.
     const needsRecentLogin = login !== undefined && !login.followsRole;
     if (!isValid && !current.some(({ isConfirmed }) => isConfirmed || !needsRecentLogin)) return undefined;
     const ofLogin = current.flatMap((one) => one.policies);

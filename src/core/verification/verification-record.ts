@@ -25,23 +25,22 @@ export interface NodeReport {
   readonly stateHashes: Readonly<Record<string, string>>;
   /** Wall clock minus log time. Differences between nodes show their clock skew. */
   readonly clockMs: number;
-  /** How far log time is ahead of cluster time. Absent before 0.5. */
+  /** How far log time is ahead of cluster time. */
   readonly clockOffsetMs?: number;
   readonly freeBytes: number;
   readonly version: string;
   /** Digests of the settings that should be the same on each node. */
   readonly settings: Readonly<Record<string, string>>;
-  /** By schedule: why its newest snapshot is missing or unusable. Absent in reports of 0.1.0. */
+  /** By schedule: why its newest snapshot is missing or unusable. */
   readonly snapshotProblems?: Readonly<Record<string, string>> | undefined;
   readonly hasAudit: boolean;
-  /** Absent before 0.6. */
   readonly usesSavedConfig?: boolean;
   readonly failingSeals: readonly string[];
-  /** Auto-unseal is configured, but the data has a Shamir seal. Absent in reports of 0.1.0. */
+  /** Auto-unseal is configured, but the data has a Shamir seal. */
   readonly needsSealMigration?: boolean;
   /** Certificate expiry times in Unix milliseconds, by purpose. */
   readonly certificateEnds: Readonly<Record<string, number>>;
-  /** The earliest `expires_at` in Unix seconds, by KV mount. Absent in reports of 0.1.0. */
+  /** The earliest `expires_at` in Unix seconds, by KV mount. */
   readonly secretExpiries?: Readonly<Record<string, number>>;
 }
 

@@ -25,7 +25,7 @@ const makeUser = makesSecret(ramUser, {
   prepare(_mount: AliCloudMount, call: ReadCall<CredsFields>) {
     const role = requireRole(call);
     const name = nameOf(call, 64);
-    // Nodes of 0.5.0 derive the policies' names from the user's without replacing any character.
+    // The policies' names derive from the user's, and allow fewer characters.
     const username = role.inlinePolicies.length > 0 ? asPolicyName(name) : name;
     const { name: roleName = "" } = call.fields;
     return {

@@ -31,7 +31,7 @@ function restore(cachedStorage: StorageView, catalog: Catalogue, issuers: readon
   const local = issuers.filter(
     ({ id, keyId }) =>
       issuerById(cachedStorage, id) ||
-      // Version 0.1.0 kept no list, but its imports never rewrote this cluster's keys.
+      // Older imports kept no list, but they never rewrote this cluster's keys.
       (catalog.localIssuerIds?.includes(id) ?? keyById(cachedStorage, keyId)),
   );
   for (const issuer of local) {

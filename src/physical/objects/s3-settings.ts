@@ -34,7 +34,7 @@ export const S3_STORAGE = {
 
 type S3Key = keyof (typeof S3_STORAGE)["keys"];
 
-/** Existing clusters keep their log where 0.1.0 put it, which ignored a path in the endpoint. */
+/** Ignores a path in the endpoint, because existing clusters keep their log without it. */
 export function readS3(stanza: Stanza<S3Key>) {
   return readBucket(stanza, (stanza.word("endpoint") ?? "").replace(/^((?:\w+:\/\/)?[^/]*).*/, "$1"));
 }

@@ -200,7 +200,7 @@ export class PostgresqlStore implements SharedStore {
       if (hasRecords) return name;
       if (hasRecords === false) existing ??= name;
     }
-    // Version 0.1.0 ignored search_path, so its data is in the account's default schema.
+    // An older cluster's data is in the account's default schema, whatever search_path says.
     if (await this.#hasRecords(table)) return table;
     const name = existing ?? names[0];
     if (name === undefined)

@@ -81,7 +81,7 @@ export interface Lineage {
   readonly replaced?: readonly ReplacedLineage[] | undefined;
   /** Proves that the root key was used to start this epoch, so a stolen certificate cannot stop a site. */
   readonly proof?: string | undefined;
-  /** Like `proof`, but still verifiable after a key change. Absent: version 0.1.0 began or relayed it. */
+  /** Like `proof`, but still verifiable after a key change. Absent in older epochs. */
   readonly signature?: string | undefined;
   /** Epochs that `operator raft recover` turned into this one. Sent on joining, never in a greeting. */
   readonly recoveredFrom?: readonly string[] | undefined;

@@ -157,7 +157,7 @@ export interface ClockOffset {
   readonly undoableUntilMs: number;
   /** The log time at which a leader last compared the clocks. */
   readonly confirmedAtMs: number;
-  /** The total by which wall clocks have advanced log time. Versions before 0.6 omit this and the rest. */
+  /** The total by which wall clocks have advanced log time. Older stored offsets lack this and the rest. */
   readonly skippedMs?: number;
   /** What `skippedMs` was when the clocks last stepped back. */
   readonly doubtfulMs?: number;
@@ -187,6 +187,6 @@ export interface PeerNote {
   readonly neededAfter?: number;
   /** How far each member has acknowledged the log. Absent from batches that only replicate entries. */
   readonly acknowledged?: readonly Acknowledgement[];
-  /** Only beside vote requests and their responses. Versions before 0.5 send none. */
+  /** Only beside vote requests and their responses. */
   readonly appliedVoters?: AppliedVoters | undefined;
 }

@@ -26,7 +26,7 @@ export interface LoginAlias {
 export interface Delegator {
   /** The display name of the token. */
   readonly name: string;
-  /** For a limited token, an ID that no entity has: version 0.1.0 ignores limits, so it must find nobody. */
+  /** For a limited token, an ID that no entity has, so that code that ignores limits finds nobody. */
   readonly entityId: string;
   /** The entity of a token with `identityLimit` or `restrictedBy`. */
   readonly limitedEntityId?: string;
@@ -40,9 +40,9 @@ export interface Delegator {
   readonly restrictedBy?: readonly string[];
   /** As in the token. */
   readonly loginAlias?: LoginAlias;
-  /** Absent in records of version 0.1.0. */
+  /** Absent in older records. */
   readonly token?: DelegatorToken;
-  /** When that token was created. Absent in records of version 0.1.0. */
+  /** When that token was created. Absent in older records. */
   readonly createdAtMs?: number;
   /** Absent: the token does not descend from a login. */
   readonly login?: DelegatorLogin;
@@ -77,7 +77,7 @@ export interface DelegatorLogin {
   /** The token has all policies of its user or role, whose current ones then count without the token. */
   readonly isWhole: boolean;
   /**
-   * The policies of a role or directory group count without the token. Absent in records of version 0.2.0,
+   * The policies of a role or directory group count without the token. Absent in older records,
    * which an operator may have ended by revoking the token.
    */
   readonly followsRole?: true;

@@ -13,7 +13,7 @@ const LAST_LEVEL: Readonly<Record<WriteKind, DiskSpaceLevel>> = {
   cleanup: "reserved",
 };
 
-/** For shared memory and the wire. Nodes before 0.6 know the first three, and take others for `none`. */
+/** For shared memory and the wire, so the order is fixed. */
 const NUMBERED: readonly DiskSpaceLevel[] = ["ample", "short", "none", "reserved"];
 
 export interface DiskFigures {

@@ -89,8 +89,8 @@ export class LogState implements ItemVisitor {
   }
 
   /**
-   * `commit` is reconciled with the log: everything a checkpoint covers is committed. Versions before 0.7
-   * wrote a commit index before its entries, so it is cut back to those that have survived.
+   * `commit` is reconciled with the log: everything a checkpoint covers is committed. An older log may
+   * have a commit index before its entries, so it is cut back to those that have survived.
    */
   get hardState(): HardState {
     const { term, vote, commit } = this.#hardState;

@@ -252,7 +252,7 @@ export class SegmentedLog {
   /** The log must be valid after each record, since a write can wait or be killed there. */
   #apply(record: Uint8Array, position: number): void {
     const state = this.#state;
-    // An interrupted write of a version before 0.7 may have left a commit index without its entries.
+    // In an older log, an interrupted write may have left a commit index without its entries.
     const inherited = state.writtenCommit > state.lastIndex ? state.writtenCommit : undefined;
     state.apply(record, position);
     const isValid = state.writtenCommit <= state.lastIndex || state.writtenCommit === inherited;

@@ -57,7 +57,7 @@ export class LogClock {
   /** Log time was `#baseMs` when the monotonic clock was `#baseAtMs`. */
   #baseMs = 0;
   #baseAtMs = 0;
-  /** Unknown in a new cluster, and while a version before 0.5 leads. */
+  /** Unknown in a new cluster, and in one whose data has no offset yet. */
   #offset: ClockOffset | undefined;
   #saved: ClusterTime | undefined;
   /** Of the state whose deadlines this clock decides. Unknown until it is opened, unless it was saved. */
@@ -102,7 +102,7 @@ export class LogClock {
    */
   opened(rewind: ClusterTime | undefined): void {
     const rewoundMs = rewind?.offset.rewoundMs ?? 0;
-    // What version 0.5 has saved belongs to the state that it had.
+    // An offset that was saved without this total belongs to the state that it had.
     const beforeMs = this.#rewoundMs ?? (this.#offset ? rewoundMs : 0);
     this.#rewoundMs = rewoundMs;
     if (beforeMs !== rewoundMs) this.#continueFrom(rewind, rewoundMs - beforeMs);

@@ -1,5 +1,5 @@
-// What another node's note says about the time, also if an earlier version has sent it. Version 0.5 does not
-// count rewinds, and versions before it have no offset (docs/decisions/time.md). Pure.
+// What another node's note says about the time. A node that starts on older data may have no offset,
+// or one that does not count rewinds (docs/decisions/time.md). Pure.
 import type { ClockOffset } from "#raft/node/ports.ts";
 import type { TimeNote } from "../ordered-log.ts";
 
@@ -10,8 +10,8 @@ export interface NoteReader {
 }
 
 /**
- * Whether the note's log time has been rewound by as much as this node's. Earlier versions have the cluster's
- * time, because no restore rewinds beside them.
+ * Whether the note's log time has been rewound by as much as this node's. A node with older data has the
+ * cluster's time, because it has seen no rewind.
  */
 export function isComparable({ offset, isLogTimeWarm }: TimeNote, rewoundMs: number): boolean {
   return offset ? (offset.rewoundMs ?? rewoundMs) === rewoundMs : rewoundMs === 0 || isLogTimeWarm;
@@ -23,7 +23,7 @@ export function offsetAfter(
   { offset: own, isLeader, isWarm }: NoteReader,
 ): ClockOffset | undefined {
   if ((wallMs === 0 && !offset) || (own && isLeader && isWarm)) return own;
-  // An earlier version has kept the time since the offset was confirmed, perhaps after a rollback.
+  // The sender has kept the time without an offset since this one was confirmed.
   if (offset === undefined) return isLogTimeWarm && (isFromLeader || !isWarm) ? undefined : own;
   if (own === undefined) return isLogTimeWarm || !isWarm ? offset : undefined;
   return offset.confirmedAtMs > own.confirmedAtMs ? offset : own;

@@ -21,7 +21,7 @@ export interface LeaseRecord {
   readonly applied: number;
   /** Log time when this was written. */
   readonly logTimeMs: number;
-  /** Releases before 0.5 copy it without confirming it. */
+  /** Absent or unconfirmed in older leases. */
   readonly offset?: ClockOffset | undefined;
   /** Entries up to here may be removed, and must not be read any more. */
   readonly removedThrough: number;

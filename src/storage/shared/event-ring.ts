@@ -28,9 +28,7 @@ export const EVENT_RING_BYTES = HEAD_BYTES + 8 * 1024 * 1024;
 /** A record: length(4) index(8) logTimeMs(8), then the entry's events as the core encodes them. */
 const RECORD_HEAD_BYTES = 20;
 
-/**
- * In place of an entry's events: its changes are not announced. Version 0.1.0 skips it as an unknown format.
- */
+/** In place of an entry's events: its changes are not announced. */
 export const UNANNOUNCED = Uint8Array.of(0);
 
 export interface EntryEvents {

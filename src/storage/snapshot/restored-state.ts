@@ -40,7 +40,7 @@ export interface RestoredStateOptions {
 
 /** A few milliseconds of work: the thread also serves requests, and a stalled leader loses leadership. */
 const PAGES: PageSize = { bytes: 256 * 1024, records: 500 };
-/** An archive of version 0.1.0 may repeat the restore ticket, in this small area. The last one counts. */
+/** An older archive may repeat the restore ticket, in this small area. The last one counts. */
 const MAY_REPEAT = "core/" satisfies `${KeyArea}/`;
 
 /** Durable when it resolves. @throws StateDamageError when a piece or record has changed */

@@ -1,5 +1,5 @@
 // A cluster that restores another's snapshot has no external effects until an operator releases it. The
-// original has never changed an external account, so its snapshot names no owner, like most of version 0.1.0.
+// original has never changed an external account, so its snapshot names no owner.
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -226,7 +226,7 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
   ),
   bug(
     "health ignores links",
-    "health accepts standbys that cannot reach each other, as version 0.6.0 did",
+    "health accepts standbys that cannot reach each other",
     patch(
       "apps/server/request/conditions/cluster-observer",
       "withoutRaft: namesOf(withoutRaft)",
@@ -240,17 +240,17 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
   ),
   bug(
     "health ignores disks",
-    "health misses a hung disk, as version 0.6.0 did",
+    "health misses a hung disk",
     patch("core/verification/conditions/node-rules", "...ofWrites(facts),", ""),
   ),
   bug(
     "health accepts two voters",
-    "health reports nothing after a member was removed, as version 0.6.0 did",
+    "health reports nothing after a member was removed",
     patch("core/verification/conditions/member-rules", "...ofNeededNodes(cluster),", ""),
   ),
   bug(
     "health restarts a needed node",
-    "a remedy advises a restart whatever the cluster's state, as in version 0.6.0",
+    "a remedy advises a restart whatever the cluster's state",
     patch("core/verification/conditions/remedies", "if (obstacle) return", "if (false) return"),
   ),
   bug(

@@ -28,7 +28,7 @@ export interface Service extends RequestRules {
   readonly placeholder: string;
   /** Private networks that the hosts may lead to. */
   readonly allowedAddresses: readonly string[];
-  /** Lets the cluster detect that this copy is outdated. Version 0.1.0 sends none. */
+  /** Lets the cluster detect that this copy is outdated. */
   readonly digest?: string;
 }
 

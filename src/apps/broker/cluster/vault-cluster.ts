@@ -111,7 +111,7 @@ export class VaultCluster implements BrokerCluster {
     onWait?.(reason);
   }
 
-  /** After any failure, such as on version 0.1.0, which lacks the path, the next fetch decides. */
+  /** After any failure, the next fetch decides. */
   async #isPending({ program, service: { digest = "" } }: Use, id: string): Promise<boolean> {
     const { client, mount } = this.#options;
     const request = {

@@ -4,7 +4,6 @@ import { matchesHost } from "#lib/broker/request-pattern.ts";
 export interface GitService {
   readonly hosts: readonly string[];
   readonly placeholder: string;
-  /** Earlier servers do not report them. */
   readonly paths?: readonly string[];
 }
 

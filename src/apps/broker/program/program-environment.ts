@@ -7,7 +7,7 @@ export interface UsableService extends GitService {
   /** The user may use it, but not the application. Its variables still hide those of the user's shell. */
   readonly isDenied?: boolean;
   readonly place: string;
-  /** Empty for the default header, and from servers of version 0.1.0. */
+  /** Empty for the default header. */
   readonly placeName?: string;
 }
 

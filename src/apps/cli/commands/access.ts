@@ -91,7 +91,7 @@ function rowsOf(response: Envelope | undefined): JsonObject[] {
   });
 }
 
-/** With the columns of an access request. Version 0.1.0 denies this path, or has none. */
+/** With the columns of an access request. A policy may deny this path. */
 async function heldRequests(call: Call<FlagSet>): Promise<JsonObject[]> {
   const response = await call.list(LIST_FAILURE, `${CONTROL_GROUP}/request`).catch((error: unknown) => {
     if (!isDenial(error)) throw error;

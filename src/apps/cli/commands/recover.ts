@@ -192,7 +192,7 @@ async function differenceAt(call: RecoverCall, id: string, path: string): Promis
     if (after !== "") query.push(["after", after]);
     const page = (await call.read(`Error comparing ${path}`, `${LOADED}/${id}/compare`, query))?.data ?? {};
     pages.push(page);
-    // Version 0.1.0 has no `next`. One that does not advance would loop forever.
+    // A `next` that does not advance would loop forever.
     after = typeof page.next === "string" && page.next > after ? page.next : "";
   } while (after !== "");
   const entries = (field: string) => pages.flatMap((page) => Object.entries(objectOf(page[field])));

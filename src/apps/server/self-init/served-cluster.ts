@@ -13,7 +13,7 @@ export interface ServedClusterOptions {
   readonly path: string | undefined;
   /** Stands in for a missing record, as on a new pod or one without a volume. */
   readonly release: ReleaseRecord | undefined;
-  /** Stands in for the record, which releases before 0.7.0 did not write. */
+  /** Stands in for the record on a volume that has none yet. */
   readonly hasSavedConfig: boolean;
   /** A data directory with a cluster is its own record, so only external storage can be foreign. */
   readonly isShared: boolean;

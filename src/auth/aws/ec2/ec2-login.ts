@@ -135,7 +135,7 @@ interface GrantInput {
   readonly document: IdentityDocument;
   readonly limits: Limits;
   readonly shown: Readonly<Record<string, string>>;
-  /** Absent if the login checked no IAM role, in imported tokens, and in those of 0.5 and earlier. */
+  /** Absent if the login checked no IAM role, and in imported and older tokens. */
   readonly profileRole?: ProfileRole | undefined;
 }
 

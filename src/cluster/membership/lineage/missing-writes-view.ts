@@ -71,7 +71,7 @@ function writeBody(write: MissingWrite, viewer: Viewer): JsonObject {
 function maskedPath({ path = "", namespace = "", operation }: MissingWrite, viewer: Viewer): string {
   if (path === "") return "";
   if (operation !== undefined) return namespace + viewer.withoutSecrets(path.slice(namespace.length));
-  // Notes of version 0.1.0 do not say where the namespace ends, so every segment may be the first after it.
+  // Older notes do not say where the namespace ends, so every segment may be the first after it.
   return path.split("/").reduceRight((rest, segment) => viewer.withoutSecrets(`${segment}/${rest}`));
 }
 

@@ -74,7 +74,7 @@ export function decisionPaths(identity: Identity): AnyPath<unknown>[] {
   ];
 }
 
-/** Version 0.1.0 stored the role ID of an AppRole as its name. */
+/** Older records have the role ID of an AppRole as its name. */
 function withCurrentName(
   identity: Identity,
   { transaction }: SystemAccess,
@@ -91,7 +91,7 @@ function decide(identity: Identity, call: WriteDecision): Response | undefined {
   requireText("note", note);
   const asked = findRequest(storage, id);
   if (!asked) {
-    // Version 0.1.0 dropped old requests even while their grants were in force.
+    // An older grant may have outlived its request.
     const requester = decision === "deny" ? requesterOf(storage, id) : undefined;
     if (requester && revokeGrant(identity, call, requester, id)) return undefined;
     throw new VaultError("not_found", "access request not found");

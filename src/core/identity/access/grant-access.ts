@@ -30,7 +30,7 @@ export function grantAccess(
 ): void {
   const { person, request } = asked;
   if (approval.policy && approval.group) throwInvalid("expected a policy or a group, not both");
-  // Version 0.1.0 accepted such requests.
+  // Such requests may still be stored.
   if (!(call.request.namespacePath ?? "").startsWith(person.namespacePath))
     throwInvalid("the requester's namespace is neither this one nor an ancestor of it");
   if ((approval.policy || approval.group) && person.namespace !== call.request.namespace)
@@ -83,7 +83,7 @@ function otherGrants(
   return grants.filter((grant) => !isGrantOf(grant, call, person, id) && call.nowMs < grant.untilMs);
 }
 
-/** In version 0.1.0, requests in different namespaces could have the same ID. */
+/** Older requests in different namespaces can have the same ID. */
 function isGrantOf(
   { request, within }: AccessGrant,
   call: SystemReadCall,

@@ -14,7 +14,7 @@ export interface WaitingLogin {
   readonly grant: AuthGrant;
   readonly mountAccessor: string;
   readonly requestPath: string;
-  /** Absent if a node of version 0.1.0 served the first step. */
+  /** Absent in older records. */
   readonly basis?: LoginBasis;
   readonly endsAtMs: number;
 }

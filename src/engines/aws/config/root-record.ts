@@ -52,7 +52,7 @@ export interface RootRecord extends SettingsOf<typeof fields> {
   rotation: RotationSchedule;
   /** Workload identity federation. Absent: an access key, or the server's identity. */
   identity?: RoleIdentity | undefined;
-  /** AWS_REGION is the default with the server's credentials. Absent in records of 0.5.0: us-east-1. */
+  /** AWS_REGION is the default with the server's credentials. Absent in older records: us-east-1. */
   usesServerRegion?: boolean;
 }
 

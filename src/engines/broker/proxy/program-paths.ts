@@ -216,7 +216,7 @@ async function asDelegator(
   const lent = await readerOf(program, service, use);
   if (lent) return lent;
   throw rejection(
-    "the author of the service may no longer read its source, or a policy of the client denies it. If the author used a token that has ended, such as a root token, or wrote it on version 0.2.0 and has not logged in for 30 days, write the service again",
+    "the author of the service may no longer read its source, or a policy of the client denies it. If the author used a token that has ended, such as a root token, or wrote it with an early version and has not logged in for 30 days, write the service again",
   );
 }
 

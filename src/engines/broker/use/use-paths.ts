@@ -67,7 +67,7 @@ export const usePaths = [
           name,
           { hosts, paths, placeholder, variables, place, place_name: placeName },
         ]);
-        // Older servers ignore the metadata, so clients need to know that it takes effect.
+        // The CLI of 0.7.0 requires this before it combines -policy with -service.
         return { data: { services: Object.fromEntries(shown), enforces_broker_services: true } };
       }),
     },

@@ -21,7 +21,7 @@ export interface AccountFacts extends JsonObject {
   readonly username: string;
   readonly connection: string;
   readonly role: string;
-  /** See `AccountName.isRandom`. Imported leases and those of 0.6.0 and earlier do not record it. */
+  /** See `AccountName.isRandom`. Imported and older leases do not record it. */
   readonly isRandom?: boolean;
   /** Whether the creation statements used the password. The same leases lack it. */
   readonly setsPassword?: boolean;

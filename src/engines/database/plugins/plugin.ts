@@ -98,7 +98,7 @@ export interface Session {
 }
 
 export interface AccountOrigin {
-  /** The result of `scopesOf` when the account was created. Imported leases and those of 0.2.0 have none. */
+  /** The result of `scopesOf` when the account was created. Imported and older leases have none. */
   readonly scopes?: readonly string[] | undefined;
   /** The role's current statements, which may have changed since. */
   readonly creation?: readonly string[];

@@ -95,7 +95,7 @@ export function lastMappingOf(cachedStorage: ReadStorageView, ca: Certificate): 
   return cachedStorage.read(mappingRecord, mappingKeyOf(ca));
 }
 
-/** Also called before a change, because imports of version 0.1.0 have no such record. */
+/** Also called before a change, because older imports have no such record. */
 function keepMapping(cachedStorage: StorageView, name: string): void {
   const { certificate = "", clients } = readAuthority(cachedStorage, name) ?? {};
   const ca = readCertificate(certificate);

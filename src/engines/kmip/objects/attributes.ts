@@ -34,7 +34,7 @@ const OF_SERVER: ReadonlySet<string> = new Set([
 const RECORDED: ReadonlySet<string> = new Set(["Digest", "Revocation Reason"]);
 const MAX_NAME = 256;
 const MAX_ATTRIBUTES = 1000;
-/** Leaves room for those that the server adds: version 0.1.0 cannot read an object with more than 1,000. */
+/** Leaves room for those that the server adds. */
 const MAX_OF_OBJECT = 900;
 const MAX_OBJECT_KIB = 512;
 

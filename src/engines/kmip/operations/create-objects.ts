@@ -235,7 +235,7 @@ export async function rekey(payload: Item, batch: Batch): Promise<Content> {
   // The date would silently override the Offset.
   if (offset && firstValue(given, "Activation Date"))
     rejectKmip("invalidField", "Re-key takes either an Offset or an Activation Date");
-  // An object stored by version 0.1.0 may have its protections only inside its Key Value.
+  // An older object may have its protections only inside its Key Value.
   const inherited = overlaid(old.attributes, embeddedIn(old.body).filter(isProtection));
   const protections = new Set(inherited.filter(isProtection).map(({ name }) => name));
   const lifted = given.find((one) => protections.has(one.name) && !isProtection(one));

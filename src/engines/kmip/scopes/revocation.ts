@@ -108,7 +108,7 @@ export function revokeImported(
   owner: RoleName,
 ): void {
   cachedStorage.write(revokedRecord, keyOf(folderOf(certificate), signer), signer?.der ?? EMPTY_BYTES);
-  // Nodes of version 0.1.0 do not read that list, but they reject a credential without a role.
+  // The certificate also becomes a revoked credential.
   const serial = decimalSerial(certificate);
   cachedStorage.noteTarget("serial_number", serial);
   if (readCredential(cachedStorage, serial)) return;

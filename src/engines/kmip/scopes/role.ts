@@ -124,8 +124,7 @@ export function roleAfter(
     chosen.some((name) => values[fieldOf(name)] === true) || enablesUnsupported(request.parameters);
   const narrows = sent.operation_all === false || enables;
   const stored = before?.allowed ?? [];
-  // Version 0.1.0 stored such a role as a list of all operations, so `operation_all=false` also resets a
-  // list.
+  // A list of all operations means the same, so `operation_all=false` also resets it.
   const isReset =
     stored === "all"
       ? narrows

@@ -122,7 +122,7 @@ async function outputOf(
       entity_id: caller?.entityId ?? "",
       ...(csr && { parsed_csr: describeRequest(csr) }),
     },
-    // Version 0.1.0 read every number of a request as a double, so its programs mix the two types.
+    // Stored programs may treat a request's integers as doubles.
     mixesNumbers: true,
     identity: (expression) => caller?.identityValue(expression),
   });

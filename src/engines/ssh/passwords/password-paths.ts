@@ -172,7 +172,7 @@ interface PasswordUse {
   role: string;
   /** Log time. */
   endsMs: number;
-  /** Absent in passwords of version 0.1.0. */
+  /** Absent in older records. */
   leaseId?: string;
 }
 

@@ -28,7 +28,7 @@ export function surveyOf({ keys, atMs }: KeyListing): KeySurvey {
 
 export interface Evidence {
   readonly survey: KeySurvey | undefined;
-  /** When the change was requested. Version 0.5.0 creates keys without a survey. */
+  /** When the change was requested. An older pending change has no survey. */
   readonly sinceMs: number;
 }
 

@@ -1,4 +1,4 @@
-// Forms follow declarations. Help text counts only for external plugins and leaders before 0.3.0.
+// Forms follow declarations. Help text counts only for external plugins.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { arrangedFields } from "#apps/ui/screens/api/arranged-fields.ts";

@@ -119,7 +119,7 @@ test("a token in a child namespace delegates only while its ancestor's user exis
 
 test("a delegator in a child namespace without a token or entity delegates nothing", async () => {
   const company = await aCompany();
-  // Version 0.1.0 stored no token.
+  // Older records name no token.
   const by = { name: "token", policies: POLICIES, entityId: "", namespace: "team", namespacePath: "team/" };
   assert.equal(delegate(company, company.core.rootToken, ["team/secret/finance/a"], { by })(), "none");
 });

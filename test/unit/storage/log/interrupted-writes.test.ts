@@ -39,7 +39,7 @@ function afterRecords(count: number, backlog = entries(3, 20, 2)): SegmentedLog 
   return open(disk);
 }
 
-/** Likewise, in the order of version 0.6.0: the commit index, and then its entries. */
+/** Likewise, in the order of older logs: the commit index, and then its entries. */
 function afterRecordsOfOldVersion(count: number): SimulatedDisk {
   const disk = new SimulatedDisk();
   const log = open(disk);

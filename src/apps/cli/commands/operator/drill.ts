@@ -106,7 +106,7 @@ async function newestIn(call: Call<FlagSet>, folder: string | undefined): Promis
   if (!newest) throw new CliError(`There is no snapshot in ${folder}`, 2);
   const paths = files.map(({ path }) => path);
   await requireOneCluster(folder, paths);
-  // Snapshot names from version 0.1.0 end in six zeros and identify no series.
+  // Older snapshot names end in six zeros and identify no series.
   const others = newestOfEach(paths, (path) => /(\d{9})(?<!0{6})\.snap$/.exec(path)?.[1]).filter(
     (path) => path !== newest.path,
   );

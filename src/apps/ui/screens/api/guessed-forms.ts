@@ -1,4 +1,4 @@
-// Guesses from names and help text what external plugins and leaders before 0.3.0 do not declare.
+// Guesses from names and help text what external plugins do not declare.
 import type { FormCase, FormHints } from "#sdk/logical/fields/field.ts";
 import type { WriteEffect } from "#sdk/logical/operation.ts";
 
