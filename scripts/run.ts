@@ -18,6 +18,7 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     "--kubernetes": ["scripts/test/kubernetes-node.ts"],
     "--fresh-clone": ["scripts/test/fresh-clone.ts"],
     "--released": ["scripts/test/released-tests.ts"],
+    "--upgrade": [...NODE_TEST, "test/integration/cluster/upgrade-and-rollback.ts"],
     "--dead-members": [...NODE_TEST, "test/integration/cluster/dead-members.ts"],
     "--openbao": [...NODE_TEST, "test/integration/server/openbao-peer.ts"],
   },

@@ -1,6 +1,5 @@
 // `npm run nightly [-- stage ...]`: runs everything that CI does not, continues after a failure, and prints a table.
 //
-//   --release      runs the short profile, which a skipped test fails
 //   --list         lists the stages
 //   --resume       runs only the stages that have not passed with these sources
 //   --minutes 120  stops a stage after this time
@@ -9,17 +8,16 @@ import { homedir } from "node:os";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { leave } from "#test/command/leave.ts";
 import { readOptions } from "#test/command/read-options.ts";
-import { stagesOf } from "./nightly-stages.ts";
+import { nightlyStages } from "./nightly-stages.ts";
 import { describeSkips } from "./results.ts";
 import { runStages, type StageResult } from "./stages.ts";
 
 const names: string[] = [];
-const options = readOptions({ release: false, list: false, resume: false, minutes: 120 }, names);
+const options = readOptions({ list: false, resume: false, minutes: 120 }, names);
 const { list, resume, minutes } = options;
-const profile = options.release ? "release" : "long";
 // `.ci/install` puts Go there.
 process.env.PATH += `:${homedir()}/.cache/coffer-tests/go/bin`;
-const all = stagesOf(profile);
+const all = nightlyStages();
 const unknown = names.find((name) => !all.some((stage) => stage.name === name));
 if (unknown) leave(2, `unknown stage "${unknown}"; --list shows the stages`);
 const stages = all.filter(({ name }) => names.length === 0 || names.includes(name));
@@ -27,13 +25,13 @@ if (list) leave(0, stages.map(({ name, command }) => name.padEnd(21) + command).
 
 const interrupt = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => interrupt.abort());
-const folder = `.cache/nightly/${sourceVersion()}/${profile}`;
+const folder = `.cache/nightly/${sourceVersion()}`;
 console.log(`${stages.length} stage(s), with logs in ${folder}`);
 
 const startedAt = performance.now();
 const results: StageResult[] = [];
 const limitMs = Math.ceil(minutes * 60_000);
-const run = { folder, resume, limitMs, forbidsSkips: options.release, interrupt: interrupt.signal };
+const run = { folder, resume, limitMs, interrupt: interrupt.signal };
 for await (const result of runStages(stages, run))
   console.log(`${results.push(result)}/${stages.length} ${result.name}: ${result.outcome}`);
 

@@ -16,8 +16,6 @@ export interface Stage {
   readonly command: string;
   /** What this machine lacks to run it. */
   readonly missing?: string | undefined;
-  /** Starts with this earlier stage, after the others that name it. Later stages still wait for it. */
-  readonly beside?: string;
 }
 
 export interface StageResult {
@@ -34,8 +32,6 @@ export interface RunOptions {
   /** Keeps the results of stages that have passed. */
   readonly resume: boolean;
   readonly limitMs: number;
-  /** A stage that skips a test fails. */
-  readonly forbidsSkips?: boolean;
   readonly interrupt?: AbortSignal;
 }
 
@@ -44,23 +40,13 @@ export async function* runStages(stages: readonly Stage[], options: RunOptions):
   const file = join(options.folder, "results.json");
   const saved: Record<string, StageResult> = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   if (!options.resume) for (const { name } of stages) delete saved[name];
-  const run = async (stage: Stage): Promise<StageResult | undefined> => {
-    if (options.interrupt?.aborted) return undefined;
+  for (const stage of stages) {
+    if (options.interrupt?.aborted) return;
     const earlier = saved[stage.name];
     const result = earlier?.outcome === "passed" ? earlier : await runStage(stage, options);
     saved[stage.name] = result;
     writeFileSync(file, JSON.stringify(saved));
-    return result;
-  };
-  const queued = new Map<Stage, Promise<StageResult | undefined>>();
-  for (const stage of stages) {
-    let last = Promise.resolve<StageResult | undefined>(undefined);
-    for (const other of stages.filter(({ beside }) => beside === stage.name)) {
-      last = last.then(() => run(other));
-      queued.set(other, last);
-    }
-    const result = await (queued.get(stage) ?? run(stage));
-    if (result) yield result;
+    yield result;
   }
 }
 
@@ -80,8 +66,7 @@ async function runStage({ name, command, missing }: Stage, options: RunOptions):
   const stop = AbortSignal.any([timeout, ...(options.interrupt ? [options.interrupt] : [])]);
   await Promise.race([exited, once(stop, "abort")]);
   const skippedTests = readResults(results).skipped;
-  const isComplete = !options.forbidsSkips || skippedTests.length === 0;
-  const finished = child.exitCode === 0 && isComplete ? "passed" : "failed";
+  const finished = child.exitCode === 0 ? "passed" : "failed";
   const outcome = timeout.aborted ? "timed out" : stop.aborted ? "interrupted" : finished;
   const seconds = Math.round((performance.now() - startedAt) / 1000);
   if (child.pid !== undefined) await stopGroup(child.pid);

@@ -20,6 +20,8 @@ import {
 
 export interface ClusterOptions extends SharedNodeOptions {
   readonly nodes: number;
+  /** In place of `launcher`. */
+  readonly launcherOf?: (name: string) => string | undefined;
   /** How many of them get a vote; all by default. */
   readonly voters?: number;
   /** By default each node unseals itself, by a key in a file. */
@@ -194,6 +196,7 @@ export async function prepareNodes(options: ClusterOptions): Promise<TestCluster
     const place = placeOf(at);
     return new ClusterNode({
       ...options,
+      launcher: options.launcherOf?.(name) ?? options.launcher,
       name,
       folder,
       port,

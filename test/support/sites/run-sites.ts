@@ -20,6 +20,8 @@ export interface SitesOptions {
   readonly seed: number;
   /** During the last partition. */
   readonly incidents: readonly Incident[];
+  /** By the role in which a site starts: its program, if not this checkout's. */
+  readonly launchers?: { readonly primary?: string; readonly secondary?: string };
   /** Empty, for the nodes' data. */
   readonly folder: string;
   readonly say: (line: string) => void;
@@ -41,6 +43,7 @@ export async function runSites(options: SitesOptions): Promise<readonly string[]
     nodes: Object.keys(SITE_OF).length,
     folder: options.folder,
     storageOf: (name) => `site = "${SITE_OF[name]}"`,
+    launcherOf: (name) => options.launchers?.[SITE_OF[name] === "geneva" ? "primary" : "secondary"],
     placeOf: (name) => (SITE_OF[name] === "geneva" ? geneva : zurich),
   });
   const made = await cluster

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,24 +41,4 @@ test("a stage requires its test programs, and reports the skips of its latest ru
     runStages(stages, { folder: folder.path, resume: false, limitMs: 60_000 }),
   );
   assert.deepEqual(result?.skippedTests, skipped);
-});
-
-test("a skipped test fails its stage only where skips are forbidden", async () => {
-  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-stages-"));
-  const line = JSON.stringify({ passed: 1, failed: [], skipped: [{ file: "a.test.ts", reason: "no root" }] });
-  const stages = [{ name: "a", command: `echo '${line}' >> "$COFFER_TEST_RESULTS"` }];
-  assert.deepEqual(await outcomes(folder.path, stages), ["passed"]);
-  assert.deepEqual(await outcomes(folder.path, stages, { forbidsSkips: true }), ["failed"]);
-});
-
-test("a stage runs beside the stage that it names, and before later ones", async () => {
-  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-stages-"));
-  // A pipe opens only while both of its ends are in use.
-  execFileSync("mkfifo", [join(folder.path, "pipe")]);
-  const stages = [
-    { name: "a", command: `cd '${folder.path}' && echo > pipe` },
-    { name: "b", command: `cd '${folder.path}' && cat pipe && touch done`, beside: "a" },
-    { name: "c", command: `cd '${folder.path}' && ls done` },
-  ];
-  assert.deepEqual(await outcomes(folder.path, stages), ["passed", "passed", "passed"]);
 });

@@ -1,4 +1,5 @@
-// A cluster of the last release becomes one of this version, one node after the other, while clients write all the time.
+// `npm test -- --upgrade`: upgrades a cluster of the previous release node by node, and rolls it back, while
+// clients write.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -7,7 +8,6 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { COFFER_VERSION } from "#lib/base/version.ts";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
-import { copyProgram } from "#test/installing/released-program.ts";
 import { until } from "#test/until.ts";
 import { checkOut } from "../../../bench/beside/commit-tree.ts";
 import { RELEASED } from "../../../scripts/release/previous-release.ts";
@@ -54,12 +54,12 @@ class SteadyWriters {
   }
 }
 
-test("no confirmed write is lost, and the new program says in which order", async (t) => {
+test("an upgrade and its rollback lose no confirmed write", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-upgrade-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
-  copyProgram(join(folder, "new"));
-  const launcher = join(folder, "new/bin/coffer");
-  await using cluster = await startCluster({ nodes: 3, launcher: checkOut(RELEASED, join(folder, "old")) });
+  const launcher = join(import.meta.dirname, "../../../bin/coffer");
+  const released = checkOut(RELEASED, join(folder, "old"));
+  await using cluster = await startCluster({ nodes: 3, launcher: released });
   const leader = await cluster.leader();
   const root = cluster.root(leader);
   (await root.put("/v1/sys/mounts/secret", { type: "kv" })).expect(200, 204);
@@ -72,18 +72,22 @@ test("no confirmed write is lost, and the new program says in which order", asyn
   assert.match(check(), new RegExp(`then upgrade ${order.map(({ name }) => name).join(", then ")}\\n`));
 
   const writers = new SteadyWriters(cluster);
-  try {
-    for (const node of order) {
+  const replaceAllWith = async (program: string): Promise<void> => {
+    for (const node of [...(await cluster.followers()), await cluster.leader()]) {
       await writers.more();
-      node.launcher = launcher;
+      node.launcher = program;
       await node.restart("SIGTERM");
       await cluster.whole();
     }
     await writers.more();
+  };
+  try {
+    await replaceAllWith(launcher);
+    assert.match(check(), new RegExp(RegExp.escape(`all members run ${COFFER_VERSION}+`)));
+    await replaceAllWith(released);
   } finally {
     await writers.stop();
   }
-  assert.match(check(), new RegExp(RegExp.escape(`all members run ${COFFER_VERSION}+`)));
   const reader = cluster.root(await cluster.leader());
   const { keys } = (await reader.list("/v1/secret")).expect(200).data as { keys: string[] };
   const present = new Set(keys);
