@@ -2,7 +2,7 @@
 // faults, in virtual time. It exits with 1 after a violation, and with 2 if only the simulator has failed.
 // `--seed S` replays one seed and shrinks its failure; with `--only 3,17` it runs just those stories, and with `--trace` it
 // prints all that happened. `--twice` checks that each seed replays exactly. `--bug PART,PART` plants the matching known bugs
-// (`--bug all`: every one), one at a time, and fails unless the seeds find each. Every fourth seed runs the stories about
+// (`--bug all`: every one), one at a time, and fails unless the seeds find each. Every sixth seed runs the stories about
 // database accounts and passwords; with `--accounts`, all do.
 import { readOptions } from "#test/command/read-options.ts";
 import { onlyActions, shrinkPlan } from "#test/simulation/run/shrink-plan.ts";
@@ -47,8 +47,12 @@ try {
   process.exitCode = 2;
 }
 
-function drawPlan(seed: number, isOfAccounts = options.accounts || seed % 4 === 0): Plan {
-  return isOfAccounts ? drawAccountPlan(seed) : drawClusterPlan(seed, seed - Math.floor(seed / 4));
+function isSeedOfAccounts(seed: number): boolean {
+  return seed % 6 === 4;
+}
+
+function drawPlan(seed: number, isOfAccounts = options.accounts || isSeedOfAccounts(seed)): Plan {
+  return isOfAccounts ? drawAccountPlan(seed) : drawClusterPlan(seed, seed - Math.floor((seed + 2) / 6));
 }
 
 function* seeds(): Generator<number> {
@@ -114,6 +118,7 @@ async function replay(seed: number): Promise<boolean> {
 
 async function hunt(): Promise<boolean> {
   const unchanged = await Program.build();
+  const sound = new Set<string>();
   let found = 0;
   for (const bug of bugs) {
     const { name, patches, needs = [] } = bug;
@@ -122,7 +127,7 @@ async function hunt(): Promise<boolean> {
     for (const seed of seeds()) {
       verdict = `✗ ${name}: NOT FOUND up to seed ${seed}`;
       const isOfAccounts = ACCOUNT_BUGS.includes(bug);
-      if (!isOfAccounts && seed % 4 === 0) continue;
+      if (!isOfAccounts && isSeedOfAccounts(seed)) continue;
       const whole = drawPlan(seed, isOfAccounts);
       const actions = whole.actions.filter((action) => needs.length === 0 || needs.includes(action.name));
       if (!needs.every((story) => actions.some((action) => action.name === story))) continue;
@@ -130,7 +135,12 @@ async function hunt(): Promise<boolean> {
       const { violation } = await simulate(program, plan);
       if (violation === undefined || violation.invariant === SIMULATOR_FAULT) continue;
       // A seed that also fails without the planted bug has found a real one instead.
-      if ((await simulate(unchanged, plan)).violation) continue;
+      const key = `${isOfAccounts} ${seed} ${needs}`;
+      if (!sound.has(key) && (await simulate(unchanged, plan)).violation) {
+        console.log(`✗ seed ${seed} also fails without a planted bug`);
+        continue;
+      }
+      sound.add(key);
       verdict = `✓ ${name}: seed ${seed}: ${violation.invariant}`;
       found++;
       break;

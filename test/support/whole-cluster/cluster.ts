@@ -70,6 +70,7 @@ export class Cluster {
   readonly currentKeys = new Timeline(0);
   /** An operator may have sealed these, so they need keys even with auto-unseal. */
   readonly sealedByHand = new WeakSet<Process>();
+  readonly rootKeyRotations: Exchange[] = [];
   /** The response that saved it. */
   snapshot: Exchange | undefined;
   /** In the order of their last change. */

@@ -10,6 +10,7 @@ import { FAULTS } from "./stories/faults.ts";
 import { enterShares, LEADER_CHANGES, moveLeadershipTo, pauseWork, stepDown } from "./stories/operations.ts";
 import { READ } from "./stories/steps.ts";
 
+const SNAPSHOT = "sys/storage/raft/snapshot";
 const FINISHES = "background work finishes";
 
 /** @throws Violation */
@@ -132,13 +133,23 @@ async function checkKeys(actor: Actor, state?: Interval): Promise<void> {
     );
 }
 
+async function refuseArchive(actor: Actor, call: Call): Promise<void> {
+  const { outcome, summary } = await actor.send(call);
+  if (outcome === "succeeded") throw new Violation("a truncated or foreign snapshot is rejected", summary);
+  await actor.must(get("kv1/healed"));
+}
+
 /** After a restore, which a fault may interrupt, every node must answer as the cluster did during the save. */
 async function checkRestore(actor: Actor, saved: Exchange): Promise<void> {
   const { cluster, random } = actor;
   const faults = Object.values(FAULTS);
   const fault = () => actor.pause(0, 60).then(() => faults[random.below(2 * faults.length)]?.(actor));
-  // An archive from before a rekey must be forced, and seals all nodes.
-  const path = `sys/storage/raft/snapshot${cluster.keySets.length > 1 ? "-force" : ""}`;
+  // An archive with an earlier root key must be forced, and seals all nodes.
+  const isForced = cluster.keySets.length > 1 || cluster.rootKeyRotations.length > 0;
+  const path = isForced ? `${SNAPSHOT}-force` : SNAPSHOT;
+  await refuseArchive(actor, put(path, saved.bytes.subarray(0, random.below(saved.bytes.length - 100))));
+  if (cluster.rootKeyRotations.some((one) => one.outcome === "succeeded" && one.begunAt > saved.endedAt))
+    await refuseArchive(actor, put(SNAPSHOT, saved.bytes));
   const restoring = actor.untilAnswered(async () => {
     await actor.onAllNodes((node) => bringUp(actor, node));
     return actor.send(

@@ -123,7 +123,7 @@ function drawTroubles(random: SeededRandom, { seal, storage }: Settings): { name
   const others = [
     ...draw(FAULTS, random.pick([0, 1, 2, 4])),
     ...Object.keys(OPERATIONS).filter(
-      (name) => random.chance(0.3) && (storage === "raft" || name !== "member-replacement"),
+      (name) => random.chance(0.35) && (storage === "raft" || name !== "member-replacement"),
     ),
     ...draw(CRASHES, Number(random.chance(0.2))),
     ...draw(PEER_FAULTS, seal === "transit" ? 2 : 0),
@@ -139,8 +139,12 @@ export function drawPlan(seed: number, turn: number): Plan {
   const troubles = drawTroubles(random, settings);
   // Each pair of turns has all stories, in changing company.
   const deck = new SeededRandom(Math.ceil(turn / 2));
-  const names = [...Object.keys(WORK).filter(() => deck.below(2) === turn % 2), "kv", "single-use"];
+  const names = [
+    ...Object.keys(WORK).filter((name) => name !== "counted-writes" && deck.below(2) === turn % 2),
+    "single-use",
+  ];
   const work = names.map((name) => ({ name, atMs: random.between(0, SPAN_MS - 2000) }));
+  work.push({ name: "counted-writes", atMs: 0 });
   // Some tokens expire while the whole cluster is down.
   for (const { atMs } of troubles.filter(({ name }) => name === "outage"))
     for (const earlierMs of [100, 200])

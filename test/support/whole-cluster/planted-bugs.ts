@@ -262,4 +262,81 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
       'let outcome = "committed";',
     ),
   ),
+  bug(
+    "renewal ignores the maximum",
+    "each renewal restarts a token's maximum TTL",
+    patch("core/tokens/token-renewal", "issuedAtMs: entry.createdAtMs,", "issuedAtMs: call.nowMs,"),
+  ),
+  bug(
+    "renewal not stored",
+    "a token ends earlier than its renewal said",
+    patch("core/tokens/token-renewal", "this.#options.records.change(call.transaction, entry, renewed);", ""),
+  ),
+  bug(
+    "last use only in memory",
+    "a used-up token works again on the next leader",
+    patch(
+      "core/tokens/token-uses",
+      "this.#records.change(transaction, entry, after);",
+      'if (this[name]) throw invalidToken("used up"); if (after.isLastUse) this[name] = true; else this.#records.change(transaction, entry, after);',
+    ),
+  ),
+  bug(
+    "standby ignores use limits",
+    "a standby's reads consume no use",
+    patch("core/pipeline/pipeline", "if (principal && principal.entry.usesLeft !== 0) return undefined;", ""),
+  ),
+  bug(
+    "undelete without effect",
+    "a deleted version stays deleted",
+    patch("engines/kv/v2/deletion", "{ ...info, deletionMs: nextDeletionMs }", "info"),
+  ),
+  bug(
+    "rotation without effect",
+    "new records use the old key",
+    patch("core/sealing/rotation-paths", "void rotateAtWill(call.transaction)", "undefined"),
+  ),
+  bug(
+    "step-down without effect",
+    "the leader acknowledges it, and stays",
+    patch("apps/server/main/running-server", "this.cluster.membership.stepDown(to)", "Promise.resolve()"),
+  ),
+  bug(
+    "tasks resume only once",
+    "a node that leads for the second time runs no background work",
+    patch("core/state/leader-task", "this.#current = undefined;", ""),
+  ),
+  bug(
+    "forwarding drops the wrap TTL",
+    "a client of a standby gets the secret unwrapped",
+    patch("cluster/forwarding/wire/forwarded-request", "request.wrapTtlSeconds ?? 0", "0"),
+  ),
+  bug(
+    "restore keeps later data",
+    "records that the snapshot lacks stay",
+    patch("backup/snapshot-service", 'putInPlace("replaced"', 'putInPlace("kept"'),
+  ),
+  bug(
+    "mount data stays",
+    "a disabled mount's records are never deleted",
+    patch(
+      "core/mounts/mount-removal",
+      "if (!deleteSome(transaction, keys)) return state;",
+      "return undefined;",
+    ),
+  ),
+  bug(
+    "rollback unnoticed",
+    "a leader appends to a backend that has lost its last entries",
+    patch(
+      "storage/shared-log/confirmed-writes",
+      "store.create(key, value, after)",
+      "store.create(key, value)",
+    ),
+  ),
+  bug(
+    "lease never ends",
+    "a leader that has lost the backend's lease serves reads",
+    patch("apps/server/links/proposal-channel", "systemClock.monotonicMs() < leaseEndMs", "true"),
+  ),
 ];

@@ -24,7 +24,7 @@ import {
   watch,
   withdraw,
 } from "./steps.ts";
-import { OTP_ROLE } from "./tokens.ts";
+import { OTP_ROLE, probeAroundExpiry } from "./tokens.ts";
 
 const SURVIVES = "acknowledged data survives";
 const KEYS = ["kv1/a", "kv2/data/b", "kv2/data/c"] as const;
@@ -116,7 +116,8 @@ function patch(path: string, data: object): Call {
 /** One client changes a secret of KV version 2 at random, and a list of its versions predicts each read. */
 async function useVersions(actor: Actor): Promise<void> {
   const { name, random } = actor;
-  const [data, metadata] = [`kv2/data/${name}`, `kv2/metadata/${name}`];
+  const mount = random.pick(["kv2", name]);
+  const [data, metadata] = [`${mount}/data/${name}`, `${mount}/metadata/${name}`];
   let versions: { value: string; state: "live" | "deleted" | "destroyed" }[] = [];
   const readable = (at: number) =>
     versions[at]?.state === "live" && at >= versions.length - KEPT_VERSIONS ? versions[at].value : REJECTED;
@@ -134,7 +135,7 @@ async function useVersions(actor: Actor): Promise<void> {
     const at = random.below(versions.length);
     if (versions[at] && versions[at].state !== "destroyed") versions[at].state = state;
     const isLatest = operation === "delete" && at === versions.length - 1;
-    return isLatest ? remove(data) : put(`kv2/${operation}/${name}`, { versions: [at + 1] });
+    return isLatest ? remove(data) : put(`${mount}/${operation}/${name}`, { versions: [at + 1] });
   };
   const [deletion, undeletion] = [mark("delete", "deleted"), mark("undelete", "live")];
   const destruction = mark("destroy", "destroyed");
@@ -142,7 +143,11 @@ async function useVersions(actor: Actor): Promise<void> {
     versions = [];
     return remove(metadata);
   };
-  await change(actor, put(metadata, { max_versions: KEPT_VERSIONS, cas_required: true }));
+  if (mount === name) await change(actor, put(`sys/mounts/${name}`, { type: "kv-v2" }));
+  await change(
+    actor,
+    put(mount === name ? `${name}/config` : metadata, { max_versions: KEPT_VERSIONS, cas_required: true }),
+  );
   const middle = [write, deletion, destruction, undeletion, undeletion, write].map((next) => ({
     next,
     order: random.next(),
@@ -154,11 +159,30 @@ async function useVersions(actor: Actor): Promise<void> {
     const effects = predict().map((value, at): Effect => [facts[at] as Fact, value]);
     await change(actor, call, ...effects.filter(([, value], at) => value !== before[at]));
     if (next === undeletion) await Promise.all(facts.map((fact) => use(actor, fact)));
-    if (step === 1)
-      await refuse(
-        actor,
-        ...[undefined, 0, 1, 3].map((cas) => put(data, { data: { value: "stale" }, options: { cas } })),
-      );
+    const stale = step === 1 ? [undefined, 0, 1, 3] : next === deletion ? [0] : [];
+    await refuse(actor, ...stale.map((cas) => put(data, { data: { value: "stale" }, options: { cas } })));
+  }
+}
+
+/** Writes through each change of leader. The version shows how many writes were executed. */
+async function countWrites(actor: Actor, node: Node): Promise<void> {
+  const { leaderChangesAtMs, world } = actor.cluster;
+  let [least, most] = [0, 0];
+  const write = async (): Promise<Exchange> => {
+    const written = await actor.send(put(`kv2/data/${actor.name}-${node.name}`, { data: {} }), node);
+    if (written.outcome === "unknown") most++;
+    if (written.outcome !== "succeeded") return written;
+    const version = Number(field(written, "data.version"));
+    if (version <= least || version > ++most)
+      throw new Violation("a write runs once", `version ${version} follows ${least}: ${written.summary}`);
+    least = version;
+    return written;
+  };
+  for (const atMs of leaderChangesAtMs) {
+    if (atMs < world.nowMs) continue;
+    await world.sleep(atMs - 200 - world.nowMs);
+    await aim(actor, 1);
+    for (let left = 3; left > 0; left--) await write();
   }
 }
 
@@ -167,7 +191,14 @@ export const DATA_STORIES: Readonly<Record<string, Story>> = {
     const key = actor.random.pick(KEYS);
     await Promise.all([useKv(actor, key), useKv(actor, key)]);
   },
+  "counted-writes": async (actor) => void (await actor.onAllNodes((node) => countWrites(actor, node))),
   "kv-versions": useVersions,
+  async "kv-expiry"(actor) {
+    const path = `kv2/data/${actor.name}`;
+    await change(actor, put(`kv2/metadata/${actor.name}`, { delete_version_after: "3s" }));
+    const written = await change(actor, put(path, { data: { a: "1" } }));
+    await probeAroundExpiry(actor, watch(actor, get(path)).begins(written, 3));
+  },
   async "kv-patches"(actor) {
     const path = `kv2/data/${actor.name}`;
     await change(actor, put(path, { data: { a: "0" } }));

@@ -116,6 +116,7 @@ export const LOGIN_STORIES: Readonly<Record<string, Story>> = {
     if (late.outcome === "succeeded") tokens.push(tokenOf(actor, late, HOUR_SECONDS, { needs }));
     await probe(actor, ...tokens.map(({ fact }) => fact));
     for (const { accessor } of tokens) actor.cluster.expiring.set(accessor, undefined);
+    await actor.send(put(`sys/auth/${actor.name}`, { type: "approle" }));
   },
   async "pod-login"(actor) {
     const { kubernetes } = actor.cluster;

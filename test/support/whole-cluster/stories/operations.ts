@@ -195,6 +195,11 @@ export const ROUTINES: Readonly<Record<string, Story>> = {
 
 export const OPERATIONS: Readonly<Record<string, Story>> = {
   "work-pause": (actor) => pauseWork(actor),
+  /** A restore checks its effect. With Shamir, a rekey replaces the root key. */
+  async "root-key-rotation"(actor) {
+    const { settings, rootKeyRotations } = actor.cluster;
+    if (settings.seal !== "shamir") rootKeyRotations.push(await actor.send(put("sys/rotate/root")));
+  },
   rekey: (actor) => actor.alone("rekey", () => rekey(actor)),
   "abandoned-rekey": (actor) =>
     actor.alone("rekey", async () => {

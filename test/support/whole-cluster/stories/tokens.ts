@@ -88,7 +88,11 @@ async function renewUntilExpiry(actor: Actor, creation: Call, grants = (incremen
   await probeAroundExpiry(actor, fact);
 }
 
-async function probeAroundExpiry(actor: Actor, fact: Fact, ...dependent: readonly Fact[]): Promise<void> {
+export async function probeAroundExpiry(
+  actor: Actor,
+  fact: Fact,
+  ...dependent: readonly Fact[]
+): Promise<void> {
   const { world } = actor.cluster;
   await world.sleep(fact.earliestEndMs - 200 - world.nowMs);
   await use(actor, fact);
@@ -240,15 +244,19 @@ export const TOKEN_STORIES: Readonly<Record<string, Story>> = {
     await refuse(actor, put(`auth/token/create/${actor.name}`, { policies: ["unlisted"] }));
   },
   async wrapping(actor) {
-    const ttlSeconds = actor.random.pick([3, HOUR_SECONDS, HOUR_SECONDS]);
-    const wrapped = await wrap(actor, READ, ttlSeconds);
+    const wrapped = await wrap(actor, READ, HOUR_SECONDS);
     if (field(wrapped, "data")) throw new Violation("a wrapped response hides its data", wrapped.summary);
-    const fact = wrappingOf(actor, wrapped, ttlSeconds);
+    const fact = wrappingOf(actor, wrapped, HOUR_SECONDS);
     await actor.send(put("sys/wrapping/lookup", { token: text(wrapped, "wrap_info.token") }));
-    if (ttlSeconds === 3) await actor.pause(5100);
     for (const response of await race(actor, fact, actor.random.between(1, 3)))
       if (field(response, "data.value") !== `${SECRET_PREFIX}0`)
         throw new Violation("acknowledged data survives", response.summary);
+  },
+  async "wrapping-limits"(actor) {
+    await refuse(actor, { ...READ, token: text(await wrap(actor, READ, HOUR_SECONDS), "wrap_info.token") });
+    const fact = wrappingOf(actor, await wrap(actor, READ, 3), 3);
+    await actor.pause(3000 + SLACK_MS + 1);
+    await use(actor, fact);
   },
   async rewrapping(actor) {
     const wrapped = await wrap(actor, put("auth/token/create", { policies: ["user"] }), HOUR_SECONDS);
