@@ -339,4 +339,9 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
     "a leader that has lost the backend's lease serves reads",
     patch("apps/server/links/proposal-channel", "systemClock.monotonicMs() < leaseEndMs", "true"),
   ),
+  bug(
+    "use consumed twice",
+    "the next leader charges a resent request again",
+    patch(FORWARDING, "{ ...request, consumedUse: interruption.use }", "request"),
+  ),
 ];

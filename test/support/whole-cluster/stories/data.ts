@@ -12,6 +12,7 @@ import {
   aim,
   answered,
   change,
+  createToken,
   type Effect,
   FIXED_SECRET,
   HOUR_SECONDS,
@@ -29,7 +30,7 @@ import { OTP_ROLE, probeAroundExpiry } from "./tokens.ts";
 const SURVIVES = "acknowledged data survives";
 const KEYS = ["kv1/a", "kv2/data/b", "kv2/data/c"] as const;
 const USER_POLICY = policyOf({
-  ...{ [FIXED_SECRET]: "read", [WRITE.path]: "create update" },
+  ...{ [FIXED_SECRET]: "read", [WRITE.path]: "create update", "kv2/data/counted-*": "create update" },
   ...{ "+/creds/*": "update", "transit/sign/*": "update", "auth/token/create": "update" },
 });
 const KEPT_VERSIONS = 3;
@@ -168,8 +169,11 @@ async function useVersions(actor: Actor): Promise<void> {
 async function countWrites(actor: Actor, node: Node): Promise<void> {
   const { leaderChangesAtMs, world } = actor.cluster;
   let [least, most] = [0, 0];
-  const write = async (): Promise<Exchange> => {
-    const written = await actor.send(put(`kv2/data/${actor.name}-${node.name}`, { data: {} }), node);
+  const write = async (token: string): Promise<Exchange> => {
+    const written = await actor.send(
+      { ...put(`kv2/data/${actor.name}-${node.name}`, { data: {} }), token },
+      node,
+    );
     if (written.outcome === "unknown") most++;
     if (written.outcome !== "succeeded") return written;
     const version = Number(field(written, "data.version"));
@@ -180,9 +184,12 @@ async function countWrites(actor: Actor, node: Node): Promise<void> {
   };
   for (const atMs of leaderChangesAtMs) {
     if (atMs < world.nowMs) continue;
-    await world.sleep(atMs - 200 - world.nowMs);
+    await world.sleep(atMs - 300 - world.nowMs);
+    const limited = actor.random.chance(0.4) && (await createToken(actor, { num_uses: 3 }, { uses: 3 }));
     await aim(actor, 1);
-    for (let left = 3; left > 0; left--) await write();
+    for (let left = 3; left > 0; left--)
+      await (limited ? limited.fact.judge(() => write(limited.id)) : write(actor.cluster.rootToken));
+    if (limited) await use(actor, limited.fact);
   }
 }
 
