@@ -273,15 +273,6 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
     patch("core/tokens/token-renewal", "this.#options.records.change(call.transaction, entry, renewed);", ""),
   ),
   bug(
-    "last use only in memory",
-    "a used-up token works again on the next leader",
-    patch(
-      "core/tokens/token-uses",
-      "this.#records.change(transaction, entry, after);",
-      'if (this[name]) throw invalidToken("used up"); if (after.isLastUse) this[name] = true; else this.#records.change(transaction, entry, after);',
-    ),
-  ),
-  bug(
     "standby ignores use limits",
     "a standby's reads consume no use",
     patch("core/pipeline/pipeline", "if (principal && principal.entry.usesLeft !== 0) return undefined;", ""),

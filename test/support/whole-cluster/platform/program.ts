@@ -22,8 +22,9 @@ const ENGINES = [
 ];
 
 const ENTRY = `
-  simulated.engines = { ${ENGINES.map((file) => `"${file}": () => require("./src/${file}.ts")`).join(", ")} };
-  simulated.entries = {
+  simulated.built = {};
+  simulated.built.engines = { ${ENGINES.map((file) => `"${file}": () => require("./src/${file}.ts")`).join(", ")} };
+  simulated.built.entries = {
     "request-thread": async () => (await import("#apps/server/threads/request-thread.ts")).run(),
     "consensus-thread": async () => (await import("#apps/server/threads/consensus-thread.ts")).run(),
     "log-thread": async () => (await import("#apps/server/threads/log-thread.ts")).run(),
@@ -51,11 +52,15 @@ const REPLACED: Readonly<Record<string, string>> = {
 export class Program {
   /** What each kind of thread runs. */
   readonly entries: Readonly<Record<string, () => Promise<void>>>;
+  /** Each loads a module of `ENGINES`. */
+  readonly engines: Readonly<Record<string, () => unknown>>;
   readonly #code: string;
 
   private constructor(code: string) {
-    this.#code = `"use strict"; (({ ${Object.keys(GLOBALS)} }) => { ${code}\nreturn simulated.entries })`;
-    this.entries = new Script(this.#code, { filename: FILE_NAME }).runInThisContext()(GLOBALS);
+    this.#code = `"use strict"; (({ ${Object.keys(GLOBALS)} }) => { ${code}\nreturn simulated.built })`;
+    const built = new Script(this.#code, { filename: FILE_NAME }).runInThisContext()(GLOBALS);
+    this.entries = built.entries;
+    this.engines = built.engines;
   }
 
   /** @throws Error if a patch does not fit exactly one place */

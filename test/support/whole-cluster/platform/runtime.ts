@@ -83,6 +83,11 @@ function modulesOf(thread: Thread, options: Start): Record<string, object> {
     "node:fs/promises": promises,
     "node:crypto": cryptoModuleOf(thread),
     "node:worker_threads": workerModuleOf(thread, options),
+    "node:module": {
+      flushCompileCache: () => {},
+      findPackageJSON: () => "/opt/coffer/package.json",
+      createRequire: () => (path: string) => options.program.engines[path.replace(/^[./]+|\.ts$/g, "")]?.(),
+    },
     level: levelModuleOf(thread),
     pg: pgModuleOf(thread),
   };
@@ -94,12 +99,6 @@ const SHARED_MODULES: Readonly<Record<string, object>> = {
   "node:http2": HTTP2_MODULE,
   "node:timers/promises": PROMISE_TIMERS,
   "node:perf_hooks": { performance: CLOCKS.performance, PerformanceObserver: Inert },
-  "node:module": {
-    flushCompileCache: () => {},
-    findPackageJSON: () => "/opt/coffer/package.json",
-    createRequire: () => (path: string) =>
-      Reflect.get(SIMULATED.engines, path.replace(/^[./]+|\.ts$/g, ""))(),
-  },
   "@grpc/grpc-js": GRPC_MODULE,
 };
 
@@ -123,7 +122,6 @@ function delegating(target: () => object): object {
 /** What program.ts puts in the place of some global functions. */
 const SIMULATED = {
   meta: {},
-  engines: {},
   now: CLOCKS.now,
   perThread: <T>(first: () => T) => new PerThread(first),
   stopsAt(point: FaultPoint, subject: unknown): boolean {
