@@ -153,7 +153,12 @@ describe("a change to a Helm release", { skip }, () => {
   });
 
   test("has the hook check a snapshot bucket", () => {
-    const bucket = { storage_type: "aws-s3", aws_s3_bucket: "backups", aws_s3_region: "eu-central-1", retain: 28 };
+    const bucket = {
+      storage_type: "aws-s3",
+      aws_s3_bucket: "backups",
+      aws_s3_region: "eu-central-1",
+      retain: 28,
+    };
     assert.doesNotMatch(JSON.stringify(checked({ snapshotBucket: bucket })), /"fail"|"warn/);
     const misspelled = checked({ snapshotBucket: { ...bucket, aws_s3_regoin: "a" } });
     assert.match(JSON.stringify(misspelled), /"fail".*aws_s3_regoin/);

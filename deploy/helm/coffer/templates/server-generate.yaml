@@ -97,10 +97,10 @@ spec: {{- $spec }}
             - -{{ $flag }}={{ $secret }}
             {{- end }}
             {{- if $wanted.tls }}
-            - -ca={{ $name }}-tls-ca
             {{- range include "coffer.dnsNames" . | fromYamlArray }}
             - {{ printf "-dns-name=%s" . | quote }}
             {{- end }}
+            - -ca={{ $name }}-tls-ca
             {{- end }}
             - {{ .Release.Namespace | quote }}
           securityContext: {{- include "coffer.containerSecurity" . | nindent 12 }}

@@ -23,7 +23,10 @@ export async function upgradeReleased(source: string): Promise<void> {
   const volumes = () => release.kubectl("get pvc -o jsonpath={..uid}");
   const formerVolumes = await volumes();
   const upgrade = "upgrade vault deploy/helm/coffer";
-  await assert.rejects(release.helm(`${upgrade} --set server.logLevel=debug`), /would remove the static seal/);
+  await assert.rejects(
+    release.helm(`${upgrade} --set server.logLevel=debug`),
+    /would remove the static seal/,
+  );
   const reused = await release.upgrade("--dry-run=server --set image.tag=");
   assert.doesNotMatch(reused, /requiredDuringScheduling|snapshot_folder/);
   await release.operate("the upgrade from the previous version, with the new defaults", async () => {
