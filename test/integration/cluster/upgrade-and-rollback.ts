@@ -54,7 +54,7 @@ class SteadyWriters {
   }
 }
 
-test("an upgrade and its rollback lose no confirmed write", async (t) => {
+test("an upgrade and its rollback lose no confirmed write", { timeout: 600_000 }, async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-upgrade-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const launcher = join(import.meta.dirname, "../../../bin/coffer");
