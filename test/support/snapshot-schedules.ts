@@ -8,7 +8,7 @@ import type { LoadedSnapshot } from "#backup/loaded/loaded-record.ts";
 import { scheduledSnapshots } from "#backup/schedule/open-storage.ts";
 import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
 import { type SchedulesOptions, SnapshotSchedules } from "#backup/schedule/snapshot-schedules.ts";
-import type { SnapshotFiles } from "#cluster/state-transfer/snapshot-files.ts";
+import type { SnapshotFiles } from "#cluster/membership/network/snapshot-files.ts";
 import { NO_AUDIT } from "#core/model/audit-log.ts";
 import { systemEngine } from "#core/router/node-routes.ts";
 import { readArchive } from "#storage/snapshot/read-archive.ts";

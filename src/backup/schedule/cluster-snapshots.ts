@@ -1,5 +1,5 @@
 // Finds the scheduled snapshots wherever they are: in a bucket, or on the disk of any member.
-import type { SnapshotFiles } from "#cluster/state-transfer/snapshot-files.ts";
+import type { SnapshotFiles } from "#cluster/membership/network/snapshot-files.ts";
 import { messageOf } from "./retention.ts";
 import type { NamedSchedule } from "./schedule-record.ts";
 
@@ -63,7 +63,7 @@ async function ofSchedule(
   return [...distinct.values()];
 }
 
-/** True only if that is certain: a node that is down, or a bucket that cannot be listed, may still have it. */
+/** Only if that is certain: a node that is down, or a bucket that cannot be listed, may still have it. */
 export async function isNewestMissing(places: SnapshotPlaces, one: NamedSchedule): Promise<boolean> {
   const { url, node = places.self } = one.status.kept;
   const lacks = (holder: string): Promise<boolean> =>

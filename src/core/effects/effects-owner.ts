@@ -90,7 +90,7 @@ export class EffectsOwner {
     return isRestorePending() ? COPY_REASON : undefined;
   }
 
-  /** Holds a cluster that has started from copied volumes. It has the original's ID, so the owner gets another. */
+  /** Holds a cluster on copied volumes. It has the original's ID, so the owner gets another. */
   noteCopy(transaction: Transaction): void {
     transaction.write(copyRecord, COPY_KEY, { isReleased: false, isMoved: true });
     const owner = transaction.read(ownerRecord, OWNER_KEY);

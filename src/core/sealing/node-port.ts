@@ -46,7 +46,7 @@ export interface NodePort {
   sealConfig(): SealConfig | undefined;
   /** The cluster has not yet run all declared requests. It reports itself as not initialized until then. */
   isSelfInitPending(): boolean;
-  /** Begins self-initialization. @returns false if this node begins it without a request @throws VaultError */
+  /** @returns false if this node initializes itself without a request @throws VaultError */
   requestSelfInit(): Promise<boolean>;
   /** Undefined while sealed. */
   cluster(): ClusterIdentity | undefined;

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { declaredSchedules } from "#apps/server/main/node-settings.ts";
 import { findSnapshots } from "#backup/schedule/cluster-snapshots.ts";
 import { isMissing, storedSchedules } from "#backup/schedule/schedule-record.ts";
-import type { SnapshotFiles } from "#cluster/state-transfer/snapshot-files.ts";
+import type { SnapshotFiles } from "#cluster/membership/network/snapshot-files.ts";
 import { decideConfig } from "#config/server-config.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { CONFIG, HOUR, scheduleFixture } from "#test/snapshot-schedules.ts";

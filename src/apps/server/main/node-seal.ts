@@ -133,7 +133,7 @@ export class NodeSeal {
     this.#startFault = fault;
   }
 
-  /** A running static seal has its keys in memory, so its health says nothing about their files. Never rejects. */
+  /** A static seal has its keys in memory, so its health says nothing about their files. Never rejects. */
   async faultOfKeys({ seals, formerSeals }: ConfiguredSeals): Promise<string | undefined> {
     const all = [...seals, ...formerSeals];
     const opened: OpenedSeal[] = [];

@@ -2,6 +2,7 @@
 
 import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
 import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
+import { snapshotFilePaths } from "#backup/schedule/snapshot-file-paths.ts";
 import { snapshotPaths } from "#cluster/membership/paths/snapshot-paths.ts";
 import { identityEngine } from "#core/identity/identity-engine.ts";
 import { activityPaths } from "#core/telemetry/activity-paths.ts";
@@ -40,6 +41,7 @@ function systemPaths(): CoreMount["paths"] {
     archivePaths: [
       ...snapshotPaths(anything),
       ...schedulePaths(anything, anything),
+      ...snapshotFilePaths(anything, anything),
       ...loadedPaths(anything),
       ...importPaths(anything),
     ],

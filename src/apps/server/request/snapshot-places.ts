@@ -2,7 +2,7 @@
 
 import type { ScheduledSnapshots } from "#backup/loaded/loaded-paths.ts";
 import type { SnapshotPlaces } from "#backup/schedule/cluster-snapshots.ts";
-import { type SnapshotFiles, snapshotFilesOf } from "#cluster/state-transfer/snapshot-files.ts";
+import { type SnapshotFiles, snapshotFilesOf } from "#cluster/membership/network/snapshot-files.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";

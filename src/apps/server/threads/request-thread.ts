@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { flushCompileCache } from "node:module";
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { openCredentials } from "#cluster/membership/network/node-credentials.ts";
-import { snapshotFileService } from "#cluster/state-transfer/snapshot-files.ts";
+import { snapshotFileService } from "#cluster/membership/network/snapshot-files.ts";
 import { CORS_KEY, corsRecord, corsRulesOf } from "#core/configuration/cors.ts";
 import { CurrentSetting } from "#core/configuration/current-setting.ts";
 import { UI_HEADERS_KEY, uiHeadersRecord } from "#core/configuration/ui-headers.ts";

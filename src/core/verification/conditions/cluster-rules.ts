@@ -69,7 +69,7 @@ export const LATE_MS = 60_000;
 /** A restart or a step-down transfers leadership, and is no loss. */
 export const UNSTABLE = { losses: 3, withinMs: 600_000 };
 
-export function ofLeaderLosses(agesMs: readonly number[]): Finding[] {
+function ofLeaderLosses(agesMs: readonly number[]): Finding[] {
   const recent = agesMs.filter((ms) => ms >= 0 && ms < UNSTABLE.withinMs);
   return recent.length >= UNSTABLE.losses ? [finding("leader-unstable")] : [];
 }

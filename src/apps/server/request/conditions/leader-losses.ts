@@ -1,4 +1,4 @@
-// Counts lost leaders in the cluster's data, because the nodes that saw the losses may have been killed since.
+// Counts lost leaders in the cluster's data, because their witnesses may have been killed since.
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { UNSTABLE } from "#core/verification/conditions/cluster-rules.ts";

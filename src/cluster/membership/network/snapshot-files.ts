@@ -2,17 +2,17 @@
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { type Server, type ServerWritableStream, status } from "@grpc/grpc-js";
-import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
-import type { MemberDialer } from "#cluster/membership/network/member-dialer.ts";
-import type { MemberService } from "#cluster/membership/network/member-port.ts";
-import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
-import { dialTimeouts } from "#cluster/membership/network/pinned-dial.ts";
-import { messagesOf } from "#cluster/membership/network/streamed-call.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import { coffer } from "#proto/cluster.js";
 import { byteMethod, rejectCall } from "#raft/grpc/byte-methods.ts";
 import { callerOf } from "#raft/grpc/caller.ts";
+import type { ClusterMembers } from "../cluster-view.ts";
+import type { MemberDialer } from "./member-dialer.ts";
+import type { MemberService } from "./member-port.ts";
+import type { NodeCredentials } from "./node-credentials.ts";
+import { dialTimeouts } from "./pinned-dial.ts";
+import { messagesOf } from "./streamed-call.ts";
 
 const { SnapshotFile, SnapshotPart, SnapshotRequest } = coffer.cluster.v1;
 
