@@ -111,7 +111,7 @@ function wrappingOf(actor: Actor, wrapped: Exchange, ttlSeconds: number): Fact {
 }
 
 function wrap(actor: Actor, call: Call, ttlSeconds: number): Promise<Exchange> {
-  return change(actor, { ...call, headers: { "X-Vault-Wrap-TTL": `${ttlSeconds}s` } });
+  return actor.must({ ...call, headers: { "X-Vault-Wrap-TTL": `${ttlSeconds}s` } });
 }
 
 /** A one-time SSH password has a lease, and needs no external system. */
