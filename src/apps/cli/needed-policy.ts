@@ -11,7 +11,7 @@ const SUDO_PATHS = [
   /^sys\/(leases(\/(pause|release|lookup\/.*))?|(leases\/)?revoke-(prefix|force)\/.*)$/,
   /^sys\/(internal\/(inspect\/.*|ui\/activity)|import(\/.*)?|namespaces\/api-lock\/(un)?lock(\/.*)?)$/,
   /^sys\/(site\/(move|retire|take-over|missing-writes)|replication\/dr\/secondary\/promote)$/,
-  /^sys\/storage\/raft\/snapshot-(force|auto\/config(\/.*)?)$/,
+  /^sys\/storage\/raft\/snapshot-(force|auto\/(config(\/.*)?|snapshots|download))$/,
   /^auth\/token\/(accessors\/?|revoke-orphan)$/,
   /^identity\/entity\/merge$/,
   /\/root\/sign-self-issued$/,
