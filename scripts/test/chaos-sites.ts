@@ -51,7 +51,7 @@ async function run(launcher: string | undefined): Promise<number> {
 }
 
 const reason = withoutOwnNetworks();
-if (reason) leave(1, reason);
+if (reason) leave(2, reason);
 // The release is installed first, because the run's own network reaches no registry.
 using installed = mkdtempDisposableSync(join(tmpdir(), "coffer-released-"));
 if (options.released)

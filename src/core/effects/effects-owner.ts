@@ -105,7 +105,7 @@ export class EffectsOwner {
   originalDataId(): string | undefined {
     const { cache, isRestorePending, wasRestored, clusterId } = this.#options;
     if (isRestorePending() || cache.read(copyRecord, COPY_KEY).value) return undefined;
-    // An older copy has no mark, so restored data needs proof that it is this cluster's.
+    // Older copies have no mark, so restored data must prove that it is this cluster's.
     const original = cache.read(originalRecord, ORIGINAL_KEY).value;
     return !wasRestored() || (original && original.clusterId === clusterId()) ? this.dataId() : undefined;
   }
