@@ -1,7 +1,7 @@
 // Calls of the cluster's API: TokenReview, and the metadata of namespaces and service accounts.
 
-import { unthrottled } from "#lib/base/throttling.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { unthrottled } from "#lib/queues/throttling.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import {
   type Egress,

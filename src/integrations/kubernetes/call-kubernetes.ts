@@ -3,8 +3,8 @@ import { readFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { type Agent, type RequestOptions, request } from "node:https";
 import { join } from "node:path";
-import { unthrottled } from "#lib/base/throttling.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
+import { unthrottled } from "#lib/queues/throttling.ts";
 
 export interface KubernetesEndpoint {
   readonly host: string;

@@ -1,8 +1,8 @@
 // Calls the JSON admin APIs of external systems during an external call, and reports their error messages.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { unthrottled } from "#lib/base/throttling.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { unthrottled } from "#lib/queues/throttling.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import {
   EgressError,

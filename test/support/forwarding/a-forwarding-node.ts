@@ -1,5 +1,5 @@
 // The parts of a request thread that forwarding uses: an unsealed standby whose leader is node 2.
-import type { ForwardingNode } from "#apps/server/request/forwarding/forwarder.ts";
+import type { ForwardingNode } from "#apps/server/request/forwarding/forwarding-node.ts";
 import { CrashReports } from "#cluster/forwarding/crash-reports.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";

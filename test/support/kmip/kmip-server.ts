@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { respondToMessage, tlsOf } from "#apps/server/request/kmip/serve-clients.ts";
 import { localMountData } from "#apps/server/request/local-mount-data.ts";
-import type { RequestOfNode } from "#apps/server/request/requests-of-node.ts";
+import type { RequestOfNode } from "#apps/server/request/node-requester.ts";
 import { listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

@@ -7,7 +7,7 @@ import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import type { MemberLinks } from "./forwarding/member-links.ts";
-import type { NodeFigures } from "./members/member-methods.ts";
+import { figuresBody, type NodeFigures } from "./members/member-methods.ts";
 
 interface ClusterFiguresOptions {
   readonly main: Rpc<MainMethods>;
@@ -43,16 +43,6 @@ export class ClusterFigures {
     if (isSealed) return { sealed: isConnected === true };
     return await links.calls.call(incarnation, "Figures", {}, TIMEOUT_MS).then(figuresBody, () => ({}));
   }
-}
-
-export function figuresBody({
-  requests,
-  requestMs,
-  forwarded,
-  freeBytes,
-  storedBytes,
-}: NodeFigures): JsonObject {
-  return { requests, request_ms: requestMs, forwarded, free_bytes: freeBytes, stored_bytes: storedBytes };
 }
 
 function figuresOf({ timers, gauges }: Reading): NodeFigures {

@@ -24,9 +24,9 @@ import { type BackgroundTask, LeaderTaskRunner } from "./leader-task-runner.ts";
 import { leaderTasks } from "./leader-tasks.ts";
 import { admissionOptions } from "./membership-parts.ts";
 import { settleMove } from "./moved-node.ts";
+import type { NodeRequester } from "./node-requester.ts";
 import { NodeVerification } from "./node-verification.ts";
 import { serverCloudAccess } from "./own-cloud-identity.ts";
-import type { NodeRequester } from "./requests-of-node.ts";
 import type { ThreadCore } from "./thread-core.ts";
 
 interface NodeTasksOptions {

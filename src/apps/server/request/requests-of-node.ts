@@ -5,28 +5,16 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { writeOutcome } from "#http-api/write-response.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
 import type { Connection } from "#lib/base/connection.ts";
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { Parameter } from "#sdk/logical/request.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { Forwarder } from "./forwarding/forwarder.ts";
+import type { NodeRequester } from "./node-requester.ts";
 
 /** Longer than an election. */
 const TIMEOUT_MS = 30_000;
 const UNKNOWN_OUTCOME = 409;
-
-export interface RequestOfNode {
-  readonly operation: "read" | "update";
-  readonly path: string;
-  readonly parameters: Readonly<Record<string, Parameter>>;
-  /** The client on whose behalf the node sends it. Absent: none. */
-  readonly connection?: Connection;
-}
-
-/** @returns the response's data. @throws VaultError */
-export type NodeRequester = (asked: RequestOfNode) => Promise<JsonObject>;
 
 /** The client address that the audit log shows for a request of this node. */
 export function ownConnection({ clusterAddr }: Pick<ClusterAddresses, "clusterAddr">): Connection {

@@ -1,5 +1,6 @@
 import type { Meter } from "#lib/metrics/meter.ts";
-import type { ResendRefusal } from "../../request/forwarding/resend-limits.ts";
+
+export type ResendRefusal = "crash" | "second-loss";
 
 /** Forwarded requests and pings to the leader, under Vault's names, and reads without a leader. */
 export class ForwardMeter {

@@ -10,9 +10,8 @@ import {
   UploadDeclined,
 } from "#cluster/forwarding/outcome.ts";
 import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
-import { archiveResponse, SNAPSHOT, type SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
+import { archiveResponse, SNAPSHOT } from "#cluster/membership/paths/snapshot-paths.ts";
 import { type CoreResponse, systemResponse } from "#core/model/core-response.ts";
-import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { Outcome } from "#http-api/write-response.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
@@ -21,12 +20,8 @@ import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { failureAfter, InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import { rejectionFor } from "#storage/shared-log/store-health.ts";
-import type { RequestThreadData } from "../../main/thread-data.ts";
-import type { LeaderRequests } from "../leader-requests.ts";
-import { isUrgent, type RequestQueues } from "../request-queues.ts";
-import type { ServerServices } from "../server-services.ts";
-import type { ConfirmedState } from "./confirmed-state.ts";
-import type { MemberLinks } from "./member-links.ts";
+import { isUrgent } from "../request-queues.ts";
+import type { ForwardingNode } from "./forwarding-node.ts";
 import {
   ELECTION_WAIT_MS,
   hasEffects,
@@ -37,18 +32,6 @@ import {
 } from "./resend-limits.ts";
 import { StandbyReads } from "./standby-reads.ts";
 import { forwardTracked } from "./tracked-forwarding.ts";
-
-/** The parts of a request thread that forwarding uses. */
-export interface ForwardingNode {
-  readonly thread: CoreResources;
-  readonly data: Pick<RequestThreadData, "readsOnStandbys" | "storageType">;
-  readonly parts: Pick<ServerServices, "pipeline" | "paths" | "tokens">;
-  readonly links: MemberLinks;
-  readonly leaderRequests: LeaderRequests;
-  readonly queues: RequestQueues;
-  readonly snapshots: Pick<SnapshotPort, "save">;
-  readonly confirmed: ConfirmedState;
-}
 
 type Response = CoreResponse | RelayedResponse;
 

@@ -5,6 +5,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
+import type { ResendRefusal } from "../../observability/metrics/forwarding.ts";
 import type { ServerServices } from "../server-services.ts";
 import type { MemberLinks } from "./member-links.ts";
 
@@ -93,8 +94,6 @@ const REFUSALS = {
   crash: "a node exited because of an internal error while it had this request",
   "second-loss": "two leaders were lost while they had this request",
 } as const;
-
-export type ResendRefusal = keyof typeof REFUSALS;
 
 type Crashes = Pick<MemberLinks, "crashes" | "hasCrashed" | "meter">;
 

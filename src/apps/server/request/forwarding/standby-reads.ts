@@ -6,7 +6,7 @@ import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import type { ForwardingNode } from "./forwarder.ts";
+import type { ForwardingNode } from "./forwarding-node.ts";
 
 type Node = Pick<ForwardingNode, "thread" | "data" | "parts" | "links" | "confirmed">;
 

@@ -11,7 +11,7 @@ import { fillRandom } from "#lib/crypto/secure-random.ts";
 import { isAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
-import type { ForwardingNode } from "./forwarder.ts";
+import type { ForwardingNode } from "./forwarding-node.ts";
 import { ELECTION_WAIT_MS, hasEffects, leaderWaitMs } from "./resend-limits.ts";
 
 type Node = Pick<ForwardingNode, "thread" | "parts" | "links">;

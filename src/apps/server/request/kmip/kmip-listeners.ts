@@ -12,7 +12,7 @@ import { parseHostPort } from "#lib/address/host-port.ts";
 import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { mountCode } from "../mount-code.ts";
-import type { NodeRequester } from "../requests-of-node.ts";
+import type { NodeRequester } from "../node-requester.ts";
 import type { MountListener } from "./mount-listeners.ts";
 import { listenProblem, type NodePorts } from "./node-ports.ts";
 

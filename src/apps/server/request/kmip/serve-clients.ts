@@ -10,7 +10,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
-import type { NodeRequester } from "../requests-of-node.ts";
+import type { NodeRequester } from "../node-requester.ts";
 import { clientCheck } from "./client-check.ts";
 
 const TLS = { tls12: "TLSv1.2", tls13: "TLSv1.3" } as const;

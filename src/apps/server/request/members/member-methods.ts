@@ -4,6 +4,7 @@ import type { NodeState } from "#cluster/membership/lineage/plan-failover.ts";
 import type { ActivityQuery } from "#core/activity/activity-query.ts";
 import type { LogFindings } from "#core/activity/found-events.ts";
 import type { NodeReport } from "#core/verification/conditions/cluster-report.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { coffer } from "#proto/members.js";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 
@@ -12,6 +13,17 @@ const { v1 } = coffer.members;
 export type NodeFigures = Readonly<
   Record<"requests" | "requestMs" | "forwarded" | "freeBytes" | "storedBytes", number>
 >;
+
+/** As the API shows them. */
+export function figuresBody({
+  requests,
+  requestMs,
+  forwarded,
+  freeBytes,
+  storedBytes,
+}: NodeFigures): JsonObject {
+  return { requests, request_ms: requestMs, forwarded, free_bytes: freeBytes, stored_bytes: storedBytes };
+}
 
 /** Each method's request and response. */
 interface Messages {

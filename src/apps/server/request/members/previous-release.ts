@@ -5,8 +5,13 @@ import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import { coffer } from "#proto/forwarding.js";
-import { figuresBody } from "../cluster-figures.ts";
-import type { MemberHandlers, MethodName, RequestOf, ResponseOf } from "./member-methods.ts";
+import {
+  figuresBody,
+  type MemberHandlers,
+  type MethodName,
+  type RequestOf,
+  type ResponseOf,
+} from "./member-methods.ts";
 
 const { Request } = coffer.forwarding.v1;
 const NO_BODY = { contentType: undefined, body: undefined };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { unthrottled } from "#lib/base/throttling.ts";
+import { unthrottled } from "#lib/queues/throttling.ts";
 
 /** @returns the last status, and the number of requests */
 async function ask(throttled: number, retryAfter: string | undefined, signal?: AbortSignal) {
