@@ -9,7 +9,7 @@ const packageImporters = {
   bcryptjs: "lib/crypto",
   hono: "lib/http",
   "@hono/node-server": "lib/http",
-  "@grpc/grpc-js": "raft/grpc|cluster|plugins/program|apps/kubernetes/csi",
+  "@grpc/grpc-js": "raft/grpc|cluster|plugins/program|apps/kubernetes/csi|apps/server/request/members",
   protobufjs: "proto|sdk/vault-format|vault-import/reader",
   level: "storage/level",
   openpgp: "lib/crypto",

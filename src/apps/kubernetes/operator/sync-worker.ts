@@ -308,8 +308,8 @@ export class SyncWorker implements Disposable {
       if (name !== target.name) await removeSecret(cluster, owner, name);
     if (written.hasChanged && !written.isNew) this.#restarts.addAll(owner);
     const synced = await this.#restart(owner);
-    // The old credentials expire anyway. So a failure is no reason to create new ones, and they stay valid for
-    // a workload that was not restarted.
+    // The old credentials expire anyway. So a failure is no reason to create new ones, and they stay valid
+    // for a workload that was not restarted.
     if (!this.#restarts.isPending)
       await endReplaced?.().catch((error: unknown) => reporter.event(owner, failureOf(error)));
     const facts = { ...status, ...secretMac(owner, written.hasChanged) };

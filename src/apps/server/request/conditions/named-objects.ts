@@ -1,10 +1,10 @@
 // The paths that decide who may see a name in a condition.
+import type { Mounts as AllMounts } from "#core/mounts/mounts.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { storedAt } from "#core/state/mount-entry.ts";
 import type { NamedObject } from "#core/verification/conditions/condition.ts";
-import type { ThreadCore } from "../thread-core.ts";
 
-type Mounts = Pick<ThreadCore["parts"]["mounts"], "engineOfMount">;
+type Mounts = Pick<AllMounts, "engineOfMount">;
 
 /** Those of the rotation overview. */
 export function credentialObject(

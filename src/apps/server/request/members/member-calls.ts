@@ -24,7 +24,7 @@ export class MemberCalls {
 
   /**
    * @param id the member's Raft ID
-   * @throws VaultError if the member rejects the call; Error if it fails there; ForwardError without a response
+   * @throws VaultError if the member rejects the call; Error if it fails there; ForwardError
    */
   call<Name extends MethodName>(
     id: number,

@@ -15,7 +15,7 @@ const REJECTED: Readonly<Record<string, string>> = {
   proxyhost: "Coffer does not use SOCKS proxies",
 };
 
-/** Coffer opens one unmonitored and uncompressed connection to the primary, and Vault ignores the last two. */
+/** Coffer opens one unmonitored, uncompressed connection to the primary. Vault ignores the last two. */
 const WITHOUT_EFFECT: readonly string[] = [
   "compressors",
   "connect",
