@@ -6,7 +6,7 @@ import type { HttpResponse } from "#test/http-client/http-response.ts";
 import { simulateTest } from "#test/whole-cluster/simulated-test.ts";
 import { startCluster } from "./start-cluster.ts";
 
-export interface NodeRequest {
+interface NodeRequest {
   readonly method: "GET" | "PUT" | "PATCH" | "DELETE";
   /** Below /v1/. */
   readonly path: string;
