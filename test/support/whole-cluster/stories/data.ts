@@ -133,7 +133,8 @@ async function useVersions(actor: Actor): Promise<void> {
     return { ...(mayPatch ? patch(data, {}) : put(data)), body: { data: { value }, options: { cas } } };
   };
   const mark = (operation: string, state: "live" | "deleted" | "destroyed") => (): Call => {
-    const at = random.below(versions.length);
+    const gone = versions.findLastIndex((one) => one.state !== "live");
+    const at = state === "live" && gone >= 0 ? gone : random.below(versions.length);
     if (versions[at] && versions[at].state !== "destroyed") versions[at].state = state;
     const isLatest = operation === "delete" && at === versions.length - 1;
     return isLatest ? remove(data) : put(`${mount}/${operation}/${name}`, { versions: [at + 1] });
@@ -149,11 +150,17 @@ async function useVersions(actor: Actor): Promise<void> {
     actor,
     put(mount === name ? `${name}/config` : metadata, { max_versions: KEPT_VERSIONS, cas_required: true }),
   );
-  const middle = [write, deletion, destruction, undeletion, undeletion, write].map((next) => ({
+  const middle = [write, deletion, destruction, undeletion, write].map((next) => ({
     next,
     order: random.next(),
   }));
-  const order = [write, write, ...middle.sort((a, b) => a.order - b.order).map(({ next }) => next)];
+  const order = [
+    write,
+    write,
+    deletion,
+    undeletion,
+    ...middle.sort((a, b) => a.order - b.order).map(({ next }) => next),
+  ];
   for (const [step, next] of [...order, ...(random.chance(0.4) ? [purge, write] : [])].entries()) {
     const before = predict();
     const call = next(step);
