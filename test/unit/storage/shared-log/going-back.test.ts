@@ -1,4 +1,4 @@
-// Each seed finds what one rule of the shared log prevents.
+// A short form of `npm run sim -- stores`, with seeds that find what each rule prevents.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { goBack } from "#test/shared-store/going-back.ts";
@@ -16,7 +16,7 @@ test("however often a store goes back, nothing is lost that a living node knows,
   const sums = { restores: 0, confirmed: 0 };
   for (const [seed, failsIf] of Object.entries(SEEDS)) {
     const { broken, restores, confirmed } = await goBack(Number(seed));
-    assert.equal(broken, undefined, `seed ${seed} fails as if ${failsIf}`);
+    assert.equal(broken, undefined, `as if ${failsIf}; its events: npm run sim -- stores --seed ${seed}`);
     sums.restores += restores;
     sums.confirmed += confirmed;
   }
