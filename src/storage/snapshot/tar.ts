@@ -3,6 +3,8 @@ import { extract, pack } from "tar-stream";
 import { ArchiveError } from "../storage-errors.ts";
 import { pour } from "./pour.ts";
 
+const BLOCK_BYTES = 512;
+
 export interface TarFile {
   readonly name: string;
   readonly size: number;
@@ -40,11 +42,17 @@ export async function* packTar(
 export async function* tarFiles(stream: AsyncIterable<Uint8Array>): AsyncGenerator<TarFile> {
   const parts = stream[Symbol.asyncIterator]();
   let streamError: unknown;
-  const next = () =>
-    parts.next().catch((error: unknown) => {
+  let unclaimedBytes = 0;
+  const next = async (): Promise<IteratorResult<Uint8Array>> => {
+    try {
+      const part = await parts.next();
+      if (!part.done) unclaimedBytes += part.value.length;
+      return part;
+    } catch (error) {
       streamError = error;
       throw error;
-    });
+    }
+  };
   const explained = async function* <T>(items: AsyncIterable<T>): AsyncGenerator<T> {
     try {
       yield* items;
@@ -59,6 +67,10 @@ export async function* tarFiles(stream: AsyncIterable<Uint8Array>): AsyncGenerat
   for await (const entry of explained(tar)) {
     const { name, size, type } = entry.header;
     if (type !== "file") throw new ArchiveError("the archive contains something other than regular files");
+    unclaimedBytes -= BLOCK_BYTES * (1 + Math.ceil(size / BLOCK_BYTES));
     yield { name, size, content: explained(entry as AsyncIterable<Uint8Array>) };
   }
+  // The library accepts an archive that ends between two files.
+  if (unclaimedBytes < 2 * BLOCK_BYTES)
+    throw new ArchiveError("the archive is truncated: it has no end marker");
 }

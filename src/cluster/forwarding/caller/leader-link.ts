@@ -49,6 +49,11 @@ export interface OutgoingCall {
   readonly rawBody?: AsyncIterable<Uint8Array> | undefined;
 }
 
+interface MethodCall extends Pick<OutgoingCall, "bytes" | "isForAnyMember"> {
+  readonly path: string;
+  readonly timeoutMs: number;
+}
+
 interface Call extends Pick<OutgoingCall, "remainingMs" | "isForAnyMember" | "hasTicket"> {
   /** The whole request was written to the connection, so it may be executed. */
   isSent: boolean;
@@ -69,7 +74,7 @@ export class LeaderLink {
   #heardAtMs = 0;
   /** Settles with this side's proof when the handshake ends; `undefined`: the link has closed. */
   readonly #proof = Promise.withResolvers<string | undefined>();
-  #methodCalls = 0;
+  readonly #methodCalls = new Set<MethodCall>();
   #next = 1;
   #session: GrpcSession | undefined;
   #stream: GrpcCall | undefined;
@@ -106,12 +111,12 @@ export class LeaderLink {
   }
 
   get calls(): number {
-    return this.#calls.size + this.#methodCalls;
+    return this.#calls.size + this.#methodCalls.size;
   }
 
   /** Whether there are calls that only a leader serves. */
   get hasRequests(): boolean {
-    return this.#calls.values().some(({ isForAnyMember }) => !isForAnyMember);
+    return needsLeader(this.#calls.values()) || needsLeader(this.#methodCalls.values());
   }
 
   /** @throws ForwardError, UploadDeclined, or the error of `rawBody`, in its promise */
@@ -145,10 +150,11 @@ export class LeaderLink {
   }
 
   /** Calls a unary method once both ends have proved themselves. @throws ForwardError if nothing was sent */
-  async callMethod(path: string, request: Uint8Array, timeoutMs: number): Promise<UnaryResult> {
+  async callMethod(call: MethodCall): Promise<UnaryResult> {
+    const { path, bytes, timeoutMs } = call;
     const late = Promise.withResolvers<undefined>();
     const timer = setTimeout(() => late.resolve(undefined), timeoutMs);
-    this.#methodCalls++;
+    this.#methodCalls.add(call);
     try {
       const proof = await Promise.race([this.#proof.promise, late.promise]);
       if (!proof || !this.#session) throw new ForwardError("not-executed", "the member cannot be reached");
@@ -156,10 +162,10 @@ export class LeaderLink {
         metadata: { [PROOF_METADATA]: proof },
         maxMessageBytes: this.#options.limits.maxBytes,
       };
-      return await this.#session.unary(path, request, late.promise, options);
+      return await this.#session.unary(path, bytes, late.promise, options);
     } finally {
       clearTimeout(timer);
-      this.#methodCalls--;
+      this.#methodCalls.delete(call);
       if (this.#isLeaving && this.calls === 0) this.#close("the leader is shutting down");
     }
   }
@@ -359,6 +365,10 @@ export class LeaderLink {
     this.#calls.clear();
     this.#options.onClosed(reason);
   }
+}
+
+function needsLeader(calls: IteratorObject<Pick<OutgoingCall, "isForAnyMember">>): boolean {
+  return calls.some(({ isForAnyMember }) => !isForAnyMember);
 }
 
 /** ACME's conflicts have the same status, but another content type. */

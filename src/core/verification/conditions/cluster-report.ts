@@ -4,7 +4,7 @@ import { type Condition, distinct, type Finding, finding, keyOf } from "./condit
 import { memberFindings, ofAnnouncement } from "./member-rules.ts";
 import { has, type ObservedCluster, type ObservedNode, serves, type Verdict, verdictOf } from "./verdict.ts";
 
-/** Members exchange it as JSON. */
+/** Members exchange it (proto/members.proto). */
 export interface NodeReport {
   readonly conditions: readonly Condition[];
   readonly cluster: ObservedCluster;

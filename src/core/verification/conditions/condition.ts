@@ -36,7 +36,7 @@ export interface Condition extends Finding {
 /** `live` reads no mount's data. */
 export type ConditionScope = "live" | "all";
 
-/** Members exchange it as JSON, so a condition carries its own texts: a later version may have new names. */
+/** Members exchange it, so a condition carries its own texts: a later version may have new names. */
 export function finding(name: ConditionName, details: Partial<Omit<Finding, "name">> = {}): Finding {
   const { severity, meaning, remedy } = CONDITIONS[name];
   return { name, severity, remedy, cause: meaning, ...details };

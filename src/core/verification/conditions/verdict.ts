@@ -18,7 +18,7 @@ export interface ObservedNode extends Placement {
   readonly withoutForwarding: readonly string[];
 }
 
-/** Members exchange it as JSON. */
+/** Members exchange it (proto/members.proto). */
 export interface ObservedCluster {
   /** `shared`: external storage, which needs no quorum. */
   readonly storage: "raft" | "shared";

@@ -47,6 +47,11 @@ test("a tar that ends in a header, a file or its padding is rejected", async () 
     await assert.rejects(readAll(inChunks(tar.subarray(0, length))), /truncated/, `${length} bytes`);
 });
 
+test("a tar that ends between two files is rejected", async () => {
+  const tar = tarOf([["a", new Uint8Array(100)]]);
+  await assert.rejects(readAll(inChunks(tar.subarray(0, 1024))), /no end marker/);
+});
+
 test("an error of the source is not reported as damage", async () => {
   const failure = new Error("disconnected");
   for (const length of [100, 550]) {

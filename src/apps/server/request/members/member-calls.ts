@@ -33,16 +33,20 @@ export class MemberCalls {
     timeoutMs: number,
   ): Promise<ResponseOf<Name>> {
     const method = MEMBER_METHODS[name];
+    // A call for the leader is abandoned when another node leads.
+    const isForAnyMember = name !== "Admits";
     const untilMs = this.#clock.monotonicMs() + timeoutMs;
     const remainingMs = (): number => untilMs - this.#clock.monotonicMs();
     return this.#links.use({ id, apiAddress: "" }, async (link) => {
-      const { code, message, response } = await link.callMethod(
-        pathOf(name),
-        method.request.encode(request),
+      const { code, message, response } = await link.callMethod({
+        path: pathOf(name),
+        bytes: method.request.encode(request),
         timeoutMs,
-      );
+        isForAnyMember,
+      });
       if (response) return method.response.decode(response);
-      if (code === status.UNIMPLEMENTED) return await callOldMember(link, name, request, remainingMs);
+      if (code === status.UNIMPLEMENTED)
+        return await callOldMember(link, name, request, { remainingMs, isForAnyMember });
       if (code === status.FAILED_PRECONDITION) throw new VaultError("invalid_request", message);
       throw code === status.INTERNAL ? new Error(message) : new ForwardError("unknown", message);
     });

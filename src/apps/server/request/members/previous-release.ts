@@ -1,6 +1,6 @@
 // A 0.7.0 member lacks the methods of proto/members.proto. It sends and serves the same calls as forwarded
 // requests with the operation `help`. Delete this file when upgrades from 0.7.0 end.
-import type { LeaderLink } from "#cluster/forwarding/caller/leader-link.ts";
+import type { LeaderLink, OutgoingCall } from "#cluster/forwarding/caller/leader-link.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
@@ -33,10 +33,10 @@ export async function callOldMember<Name extends MethodName>(
   link: LeaderLink,
   name: Name,
   request: RequestOf<Name>,
-  remainingMs: () => number,
+  terms: Omit<OutgoingCall, "bytes">,
 ): Promise<ResponseOf<Name>> {
   const bytes = Request.encode({ ...FIELDS[name](request), operation: "help" }).finish();
-  const { status, body = new Uint8Array() } = await link.call({ bytes, remainingMs, isForAnyMember: true });
+  const { status, body = new Uint8Array() } = await link.call({ ...terms, bytes });
   if (name === "Admits")
     return (status === 204 || status === 403 ? { isAdmitted: status === 204 } : {}) as never;
   const response = JSON.parse(utf8Text(body));

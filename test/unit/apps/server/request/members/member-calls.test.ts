@@ -89,6 +89,13 @@ for (const [what, thrown, expected] of [
     );
   });
 
+test("a question for the leader is abandoned once another node leads", async () => {
+  await using pair = await aPair({ Admits: () => new Promise(() => {}) });
+  pair.lead({ id: 33, apiAddress: "" });
+  await assert.rejects(pair.call("Admits", { request: new Uint8Array() }), ForwardError);
+  assert.deepEqual(pair.losses, ["another node is the leader now"]);
+});
+
 test("a call that gets no response times out", async () => {
   await using pair = await aPair({ Figures: () => new Promise(() => {}) });
   await assert.rejects(pair.call("Figures", {}, 1), ForwardError);
