@@ -19,6 +19,7 @@ const SUDO_PATHS = [
 
 /** The mount's type is unknown without a request, so the name has to identify a PKI mount. */
 const PKI_ROOT = /^[^/]*pki[^/]*\/root$/;
+const SNAPSHOT_RULE = 'path "sys/storage/raft/snapshot" {\n  capabilities = ["read"]\n}';
 const AUTH_TUNING = /^sys\/mounts\/auth\/.+\/tune$/;
 
 export function policyString(request: Request): string {
@@ -33,7 +34,8 @@ export function policyString(request: Request): string {
     (capabilities.includes("update") && AUTH_TUNING.test(name));
   if (needsSudo) capabilities.push("sudo");
   const list = capabilities.map((capability) => `"${capability}"`).join(", ");
-  return `path ${JSON.stringify(name)} {\n  capabilities = [${list}]\n}`;
+  const rule = `path ${JSON.stringify(name)} {\n  capabilities = [${list}]\n}`;
+  return name === "sys/storage/raft/snapshot-auto/download" ? `${rule}\n${SNAPSHOT_RULE}` : rule;
 }
 
 function capabilitiesOf({ method, headers }: Request, query: URLSearchParams): string[] {

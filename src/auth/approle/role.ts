@@ -1,7 +1,7 @@
 // Stored roles, indexed by name and by a keyed hash of the role ID.
 import { encodeBase64Url, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { type ErrorCode, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
@@ -106,11 +106,9 @@ export function readRole(cachedStorage: ReadStorageView, name: string): Role | u
 export function requireRole(
   cachedStorage: ReadStorageView,
   name: string,
-  code: ErrorCode = "invalid_request",
+  reject: (message: string) => never = throwInvalid,
 ): Role {
-  const role = readRole(cachedStorage, name);
-  if (role) return role;
-  throw new VaultError(code, `role ${JSON.stringify(name)} does not exist`);
+  return readRole(cachedStorage, name) ?? reject(`role ${JSON.stringify(name)} does not exist`);
 }
 
 export function roleNames(cachedStorage: ReadStorageView, range: ListOptions): Promise<string[]> {

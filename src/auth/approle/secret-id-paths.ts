@@ -1,7 +1,7 @@
 // auth/<mount>/role/<name>/secret-id, custom-secret-id and secret-id-accessor: manage secret IDs.
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, throwInvalidAs500, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { areWithin, parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { itemsIn, textList, textMap } from "#sdk/logical/fields/collections.ts";
@@ -219,7 +219,7 @@ function findGiven(call: ReadCall<typeof byIdFields>): FoundSecretId | undefined
 function requireByAccessor(call: ReadCall<ByAccessor>): FoundSecretId {
   const { role_name: name = "", secret_id_accessor: accessor = "" } = call.fields;
   if (accessor === "") throwInvalid("missing secret_id_accessor");
-  const role = requireRole(call.cachedStorage, name, "internal");
+  const role = requireRole(call.cachedStorage, name, throwInvalidAs500);
   const found = findByAccessor(call, role, { accessor, nowMs: call.nowMs });
   if (!found) throw new VaultError("not_found", "failed to find accessor entry for secret_id_accessor");
   return found;

@@ -1,5 +1,6 @@
 // Finds the scheduled snapshots wherever they are: in a bucket, or on the disk of any member.
 import type { SnapshotFiles } from "#cluster/membership/network/snapshot-files.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { messageOf } from "./retention.ts";
 import type { NamedSchedule } from "./schedule-record.ts";
 
@@ -61,6 +62,30 @@ async function ofSchedule(
     distinct.set(kept.url, { ...place, takenMs: kept.startedMs, isCurrent: true, isAvailable: false });
   }
   return [...distinct.values()];
+}
+
+/** Never falls back to an older snapshot, which the caller would take for the newest. @throws VaultError */
+export function chooseSnapshot(
+  all: readonly FoundSnapshot[],
+  url = "",
+  problems: readonly string[],
+): FoundSnapshot {
+  const found = all.find((one) => (url === "" ? one.isCurrent : one.url === url));
+  if (found && url === "") requireUnambiguous(found, all);
+  if (found?.isAvailable) return found;
+  const none = url === "" ? "no schedule has a snapshot yet" : "url: no schedule has this snapshot";
+  const lost = found && `${found.url}${found.node && ` on ${found.node}`} is missing or unreachable`;
+  return throwInvalid([`${lost ?? none}: take a snapshot, or name another url`, ...problems].join("; "));
+}
+
+/** A cluster that replaces a lost one first saves its own empty data, beside the snapshots that it needs. */
+function requireUnambiguous(newest: FoundSnapshot, all: readonly FoundSnapshot[]): void {
+  const other = all.find(({ isCurrent }) => !isCurrent);
+  if (!other || all.some((one) => one !== newest && one.isCurrent && one.schedule === newest.schedule))
+    return;
+  throwInvalid(
+    `url is required: ${newest.url} is the only snapshot since this cluster was created or restored, and ${other.url} is the newest of another series`,
+  );
 }
 
 /** Only if that is certain: a node that is down, or a bucket that cannot be listed, may still have it. */

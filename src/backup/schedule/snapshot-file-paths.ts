@@ -7,7 +7,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import { type FoundSnapshot, findSnapshots, type SnapshotPlaces } from "./cluster-snapshots.ts";
+import { chooseSnapshot, findSnapshots, type SnapshotPlaces } from "./cluster-snapshots.ts";
 import { messageOf } from "./retention.ts";
 import {
   MAX_RETAINED,
@@ -75,21 +75,12 @@ function downloadPath(places: SnapshotPlaces): AnyPath<unknown> {
         const all = await findSnapshots(places, await storedSchedules(transaction), (why) =>
           problems.push(why),
         );
-        const { schedule, url, node } = choose(all, fields.url, problems);
+        const { schedule, url, node } = chooseSnapshot(all, fields.url, problems);
         const file = places.filesOf(node || places.self).open(schedule, url);
         return archiveResponse(await started(file, url));
       }),
     },
   });
-}
-
-/** Never falls back to an older snapshot, which the caller would take for the newest. @throws VaultError */
-function choose(all: readonly FoundSnapshot[], url = "", problems: readonly string[]): FoundSnapshot {
-  const found = all.find((one) => (url === "" ? one.isCurrent : one.url === url));
-  if (found?.isAvailable) return found;
-  const none = url === "" ? "no schedule has a snapshot yet" : "url: no schedule has this snapshot";
-  const lost = found && `${found.url}${found.node && ` on ${found.node}`} is missing or unreachable`;
-  return throwInvalid([`${lost ?? none}: take a snapshot, or name another url`, ...problems].join("; "));
 }
 
 /** Reads the first part, so that a file that cannot be opened gets an error status. @throws VaultError */

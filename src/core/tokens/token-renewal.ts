@@ -1,6 +1,6 @@
 // Renews tokens on the current terms of their role, or of the auth method that issued them.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { oneError, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { oneError, throwInvalid, throwInvalidAs500 } from "#lib/base/vault-error.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
 import type { MintedToken } from "../model/core-response.ts";
@@ -105,7 +105,7 @@ export class TokenRenewal {
     const role = this.#options.roles.find(call.transaction, entry.namespace, entry.role);
     if (role) return role;
     const reason = `original token role ${JSON.stringify(entry.role)} could not be found, not renewing`;
-    throw new VaultError("internal", oneError(`failed to renew entry: ${reason}`));
+    return throwInvalidAs500(oneError(`failed to renew entry: ${reason}`));
   }
 }
 

@@ -66,6 +66,14 @@ export function throwInvalid(message: string): never {
   throw new VaultError("invalid_request", message);
 }
 
+/** Marks a 500 that is no fault of the server. As a header, it survives forwarding. */
+export const CAUSED_BY_CLIENT = "X-Coffer-Caused-By-Client";
+
+/** Rejects client input with status 500, where Vault's clients rely on that status. */
+export function throwInvalidAs500(message: string): never {
+  throw new VaultError("internal", message, { headers: { [CAUSED_BY_CLIENT]: "true" } });
+}
+
 /** Vault's multierror format, which clients match on. */
 export function oneError(reason: string): string {
   return `1 error occurred:\n\t* ${reason}\n\n`;

@@ -23,6 +23,15 @@ describe("the Helm chart's defaults", { skip }, () => {
     assert.deepEqual(safeguardsOf({}), ALL);
   });
 
+  test("the snapshot volume gets the data volume's storage class", () => {
+    const manifests = manifestsWith({ server: { dataStorage: { storageClass: "fast" } } });
+    const { volumeClaimTemplates } = manifests.find(({ kind }) => kind === "StatefulSet").spec;
+    assert.deepEqual(
+      volumeClaimTemplates.map(({ spec }: Manifest) => spec.storageClassName),
+      ["fast", "fast"],
+    );
+  });
+
   test("they also apply beside the values' own Raft configuration and node affinity", () => {
     const ha = { raft: { config: 'storage "raft" { path = "/vault/data" }' } };
     assert.deepEqual(safeguardsOf({ ha, affinity: { nodeAffinity: {} } }), ALL);

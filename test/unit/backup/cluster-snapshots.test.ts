@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { declaredSchedules } from "#apps/server/main/node-settings.ts";
-import { findSnapshots } from "#backup/schedule/cluster-snapshots.ts";
+import { chooseSnapshot, findSnapshots } from "#backup/schedule/cluster-snapshots.ts";
 import { isMissing, storedSchedules } from "#backup/schedule/schedule-record.ts";
 import type { SnapshotFiles } from "#cluster/membership/network/snapshot-files.ts";
 import { decideConfig } from "#config/server-config.ts";
@@ -95,6 +95,24 @@ test("the newest snapshot is listed as unavailable while its node is down, and o
     ],
   );
   assert.deepEqual(warnings, ["the list lacks the snapshots of daily on one: the node is not connected"]);
+});
+
+test("a new cluster's first snapshot does not pass for the newest beside those of a lost cluster", () => {
+  const one = (url: string, isCurrent = true) => ({
+    schedule: "a",
+    url,
+    node: "",
+    takenMs: 1,
+    isCurrent,
+    isAvailable: true,
+  });
+  const all = [one("first"), one("lost", false)];
+  assert.throws(() => chooseSnapshot(all, "", []), /url is required: first .* lost/);
+  const chosen = [chooseSnapshot(all, "lost", []), chooseSnapshot([one("second"), ...all], "", [])];
+  assert.deepEqual(
+    chosen.map(({ url }) => url),
+    ["lost", "second"],
+  );
 });
 
 test("a declared schedule runs once for each change, and outlives its block", async () => {

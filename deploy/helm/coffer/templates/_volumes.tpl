@@ -33,6 +33,19 @@ true
 {{- end }}
 
 {{/*
+A snapshot volume that the values do not ask for gets the data volume's class, because the cluster may have no default
+class. An existing claim template cannot change.
+*/}}
+{{- define "coffer.snapshotClass" -}}
+{{- $server := .Values.server }}
+{{- $class := ternary $server.dataStorage.storageClass "" (eq (toString $server.snapshotStorage.enabled) "-") }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coffer.name" .) }}
+{{- range .spec.volumeClaimTemplates }}{{ if eq .metadata.name "snapshots" }}{{ $class = .spec.storageClassName }}{{ end }}{{ end }}
+{{- end }}
+{{- $class | default "" }}
+{{- end }}
+
+{{/*
 The ConfigMap with the cluster's ID, if the storage may be external. The servers create it, so that no upgrade or sync
 resets it.
 */}}

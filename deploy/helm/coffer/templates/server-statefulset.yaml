@@ -45,7 +45,7 @@ spec:
         {{- end }}
       spec:
         accessModes: [{{ $storage.accessMode }}]
-        {{- with $storage.storageClass }}
+        {{- with $storage.storageClass | default (ternary (include "coffer.snapshotClass" $) "" (eq $volume "snapshots")) }}
         storageClassName: {{ . }}
         {{- end }}
         resources: { requests: { storage: {{ $storage.size }} } }

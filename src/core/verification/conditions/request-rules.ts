@@ -102,10 +102,14 @@ export function ofFailingRequests({ groups, ofNode }: FailingRequests, overloadA
       severity: status === TOO_MANY_REQUESTS ? "warn" : "fail",
       cause: `most recent requests ${what} have ended with status ${status}`,
     }) as const;
+  const worstOf = (all: readonly Tally[]): Tally => all.reduce((a, b) => (b.status > a.status ? b : a));
   if (ofNode && isUnexplained(ofNode) && (byMount.size === 0 || byMount.size > MAX_NAMED_MOUNTS))
-    return [finding("requests-failing", describe(ofNode, "through the node"))];
+    return [finding("requests-failing", describe(worstOf([ofNode, ...groups]), "through the node"))];
   return Array.from(byMount, ([mount, all]) => {
-    const worst = all.reduce((a, b) => (b.status > a.status ? b : a));
+    const worst = worstOf(all);
+    // A quota rejects a request before its token is checked, so its actual path is any client's text.
+    if (worst.status === TOO_MANY_REQUESTS && worst.object)
+      return finding("requests-failing", { ...describe(worst, "to a path of this mount"), mount });
     const what = all.length > 1 ? `to this path and ${all.length - 1} more` : "to this path";
     return finding("requests-failing", {
       ...describe(worst, what),

@@ -1,7 +1,7 @@
 // The mount's issuers: certificates of CAs, most of them with a key that signs.
 import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
-import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, throwInvalidAs500 } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { type Certificate, extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { derValue } from "#lib/crypto/x509/der.ts";
@@ -86,10 +86,7 @@ export function findIssuer(cachedStorage: ReadStorageView, reference: string): I
 
 /** The Terraform provider recognizes a deleted issuer by this status and message, and recreates it. */
 export function unknownIssuer(): never {
-  throw new VaultError(
-    "internal",
-    "unable to find PKI issuer for reference: issuer_ref names no issuer of this mount",
-  );
+  throwInvalidAs500("unable to find PKI issuer for reference: issuer_ref names no issuer of this mount");
 }
 
 /** @throws VaultError invalid_request if the issuer does not exist or lacks the usage */

@@ -11,7 +11,7 @@ import {
 } from "#core/verification/conditions/request-rules.ts";
 import { type Outcome, statusOf } from "#http-api/write-response.ts";
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import { CAUSED_BY_CLIENT, VaultError } from "#lib/base/vault-error.ts";
 import { PROBE_PATHS } from "#lib/http/admission/probe-paths.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
@@ -100,9 +100,13 @@ export class ResponseWatch {
 
 function statusOfOutcome(outcome: Outcome): number {
   if ("requestId" in outcome) return outcome.response?.status ?? 200;
-  return "status" in outcome ? outcome.status : 200;
+  return "status" in outcome ? judged(outcome.status, outcome.headers) : 200;
 }
 
 function statusOfError(error: unknown): number {
-  return error instanceof VaultError ? statusOf(error.code) : 500;
+  return error instanceof VaultError ? judged(statusOf(error.code), error.headers) : 500;
+}
+
+function judged(status: number, headers: Readonly<Record<string, string>> = {}): number {
+  return CAUSED_BY_CLIENT in headers ? 400 : status;
 }

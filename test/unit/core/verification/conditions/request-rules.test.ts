@@ -81,6 +81,11 @@ const CASES: readonly [string, readonly Burst[], readonly string[]][] = [
     ["fail db/"],
   ],
   ["failures on all mounts", [..."abcd"].map((mount) => [1, 5, 500, `${mount}/ data`]), ["fail node"]],
+  [
+    "an outage beside used-up quotas",
+    [..."abcd"].map((mount) => [1, 5, mount === "a" ? 502 : 429, `${mount}/ data`]),
+    ["fail node"],
+  ],
   ["a few failures on each mount", [..."abcde"].map((mount) => [1, 1, 500, `${mount}/ data`]), ["fail node"]],
 ];
 
@@ -98,5 +103,15 @@ test("overload explains a 429, but no server error", () => {
   assert.deepEqual(
     [429, 502].map((status) => reported([[1, 5, status]], { overloadAgeMs: 0 })),
     [[], DOWN],
+  );
+});
+
+test("the path of a request that a quota has rejected is not shown", () => {
+  const tally = { mount: "db/", subject: "creds/any-text", requests: 5, failures: 5, status: 429, atMs: 1 };
+  const groups = [{ ...tally, object: { paths: ["db/creds/any-text"] } }];
+  const findings = ofFailingRequests({ groups, ofNode: undefined });
+  assert.deepEqual(
+    findings.map((one) => JSON.stringify(one).includes("any-text")),
+    [false],
   );
 });
