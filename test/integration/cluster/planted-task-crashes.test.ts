@@ -66,7 +66,7 @@ const ROWS: Record<LeaderTaskName, Row> = {
   },
   "identity mount": { after: "function addIdentityMount(transaction) {" },
   "audit salts": { after: "async function storeSalts(thread, audit) {" },
-  autopilot: { after: "async #nextStep() {" },
+  autopilot: { after: "async #maintainSiteRecords() {" },
   admission: { after: "forwardingAddr, pins } = request();" },
   "version record": { after: "async function noteVersion(transactor, running) {" },
   "self-initialization": { after: "async #runRequests(stored, signal) {" },
@@ -149,7 +149,7 @@ test('a crash in the task "self-initialization" ends one node', async () => {
   await using pending = await startNodes({ nodes: 3, config, envOf });
   await until(
     "three voters",
-    () => pending.output.match(/promoted a member to voter/g)?.length === 2,
+    () => String(pending.output.match(/promoted a member to voter.*/g)).match(/node\d/g)?.length === 2,
     60_000,
   );
   crashes.arm(ROWS["self-initialization"], "throw");
