@@ -120,7 +120,8 @@ const richResponse = {
   data: {
     ...{ path: "secret/", options: { version: "2" }, "staff/": { type: "userpass" } },
     ...{ keys: ["app"], policy: "path {}", capabilities: ["read"], current_version: 3, unlock_key: "key" },
-    ...{ nodes: ["node1"], conditions: [] },
+    ...{ nodes: ["node1"], conditions: [], snapshots: [{ age: 1, url: "file:///a.snap" }] },
+    ...{ requested_at: "2026-01-01T00:00:00Z", last_snapshot_start: "2026-01-01T00:00:00Z" },
     public_key: rsaKey.publicPem(),
     ...{ data: { password: "x", user: "y" }, metadata: { version: 3 }, password: "x" },
   },
@@ -144,7 +145,7 @@ const TESTED_ELSEWHERE =
 
 test("every example works as it stands", async () => {
   await using vault = await FakeVault.start(({ url, method }, response) => {
-    if (method !== "GET" || !url.endsWith("/snapshot")) return { json: richResponse };
+    if (method !== "GET" || !/\/snapshot$|\/snapshot-auto\/download/.test(url)) return { json: richResponse };
     response.end(archive);
     return undefined;
   });

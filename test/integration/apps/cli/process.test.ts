@@ -84,7 +84,9 @@ test("a client command loads its own family of commands, and neither packages no
     const files = await filesLoadedBy(t, line, { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" });
     const family = files.flatMap((file) => /\/apps\/cli\/commands\/(.*)/.exec(file)?.[1] ?? []);
     assert.deepEqual(family.sort(), expected, line);
-    for (const file of files) assert.match(file, /\/src\/(main\.ts|lib\/(base|client)\/|apps\/cli\/)/, line);
+    // It suggests names after a typo, and is bundled like a source file.
+    for (const file of files.filter((one) => !one.endsWith("/leven/index.js")))
+      assert.match(file, /\/src\/(main\.ts|lib\/(base|client)\/|apps\/cli\/)/, line);
   }
 });
 

@@ -21,7 +21,8 @@ function tarOf(files: Files): Buffer {
     header.write("0000600\0", 100);
     header.write(`${content.length.toString(8).padStart(11, "0")}\0`, 124);
     header.write("        ", 148);
-    header.write("0ustar\x0000", 156);
+    header.write("0", 156);
+    header.write("ustar\x0000", 257);
     const sum = header.reduce((total, byte) => total + byte, 0);
     header.write(`${sum.toString(8).padStart(6, "0")}\0 `, 148);
     return [header, content, Buffer.alloc((512 - (content.length % 512)) % 512)];
