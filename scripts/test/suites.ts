@@ -46,6 +46,8 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "integration/cluster/{full-volumes,migrate,peer-loss,shared-storage*,sites}",
     "integration/server/{recover-*,vault-import-*,vault-export,broker-run,*plugins*}",
     "packaging/installing/package",
+    // The nightly suite also has a long form of each.
+    "integration/{cluster/self-init-kills,durability/seal-storm}",
     "tooling/{bench/*,scripts/options}",
     "unit/apps/broker/{byte-ranges,charsets,content-encoding,early-response,http2-connections}",
     "unit/apps/broker/{guards,streams}",
