@@ -71,7 +71,10 @@ async function campaign(): Promise<boolean> {
     const differs = options.twice && (await simulate(program, drawPlan(seed))).hash !== result.hash;
     const problem = differs ? "its replay differs" : result.violation?.message;
     results.push(result);
-    if (problem === undefined) continue;
+    if (problem === undefined) {
+      console.log(`✓ seed ${seed}`);
+      continue;
+    }
     failures++;
     console.log(`✗ seed ${seed}: ${program.withSources(problem)}\n  ${command} --seed ${seed}`);
     if (options["until-violation"] && result.violation?.invariant !== SIMULATOR_FAULT) break;

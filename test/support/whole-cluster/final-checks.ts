@@ -107,10 +107,13 @@ async function generatesRoot(actor: Actor, keys: Keys): Promise<boolean> {
 
 /** Restarts the whole cluster, so that the checks after it see what is on the disks. */
 async function checkKeys(actor: Actor, state?: Interval): Promise<void> {
-  const { nodes, keySets, currentKeys, clients, settings } = actor.cluster;
+  const { nodes, keySets, currentKeys, clients, settings, peer } = actor.cluster;
   await untilCaughtUp(actor);
   for (const node of nodes) node.kill();
+  peer?.kill();
   for (const node of nodes) node.start();
+  // No later restart hides here that a node has stopped trying to unseal itself.
+  if (peer) await actor.pause(2000, 3000).then(() => peer.start());
   const now = clients.next();
   const possible = currentKeys.possibleDuring(state ?? { begunAt: now, endedAt: now });
   const replaced = [...keySets.keys()].filter((set) => !possible.includes(set));

@@ -8,11 +8,12 @@ import { DATA_STORIES, prepareData } from "./stories/data.ts";
 import { BACKEND_FAULTS, FAULTS, PEER_FAULTS, rollBackBackend } from "./stories/faults.ts";
 import { LOGIN_STORIES } from "./stories/logins.ts";
 import { LEADER_CHANGES, OPERATIONS, ROUTINES, saveSnapshot } from "./stories/operations.ts";
+import { RACES } from "./stories/races.ts";
 import { UnknownOutcome, use } from "./stories/steps.ts";
 import { TOKEN_STORIES } from "./stories/tokens.ts";
 
 const TROUBLES: Readonly<Record<string, Story>> = {
-  ...{ ...LEADER_CHANGES, ...OPERATIONS, ...FAULTS, ...CRASHES },
+  ...{ ...LEADER_CHANGES, ...OPERATIONS, ...FAULTS, ...CRASHES, ...RACES },
   ...{ ...PEER_FAULTS, ...BACKEND_FAULTS, "backend-rollback": rollBackBackend },
 };
 const WORK: Readonly<Record<string, Story>> = {
@@ -121,6 +122,7 @@ function drawTroubles(random: SeededRandom, { seal, storage }: Settings): { name
     return [...spread(Array(3).fill("step-down")), ...faults.map(anyTime)];
   }
   const others = [
+    ...Object.keys(RACES),
     ...draw(FAULTS, random.pick([0, 1, 2, 4])),
     ...Object.keys(OPERATIONS).filter(
       (name) => random.chance(0.35) && (storage === "raft" || name !== "member-replacement"),
@@ -142,6 +144,7 @@ export function drawPlan(seed: number, turn: number): Plan {
   const names = [
     ...Object.keys(WORK).filter((name) => name !== "counted-writes" && deck.below(2) === turn % 2),
     "single-use",
+    "key-rotation",
   ];
   const work = names.map((name) => ({ name, atMs: random.between(0, SPAN_MS - 2000) }));
   work.push({ name: "counted-writes", atMs: 0 });

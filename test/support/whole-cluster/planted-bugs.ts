@@ -44,6 +44,34 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
     patch("apps/server/request/forwarding/standby-reads", "if (await consensus.followerGate())", "if (true)"),
   ),
   bug(
+    "standby reads share a confirmation",
+    "a read joins a query that was sent before it began",
+    patch(
+      "apps/server/request/forwarding/standby-reads",
+      "await consensus.followerGate()",
+      "await (this.gate ??= Promise.resolve(consensus.followerGate()).finally(() => delete this.gate))",
+    ),
+  ),
+  bug(
+    "commit ignores policies",
+    "a write commits after its policy was removed",
+    patch("core/policies/policies", "this.#authPreconditions = set.authPreconditions;", ""),
+  ),
+  bug(
+    "rotations overwrite each other",
+    "their commits do not require the keyring to be unchanged",
+    patch("core/sealing/rotation", "transaction.readOnce(", "transaction.peek("),
+  ),
+  bug(
+    "auto-unseal tries once",
+    "a node that starts without its peer stays sealed",
+    patch(
+      "core/sealing/seal-manager",
+      "this.#unsealing = undefined;",
+      "if (!this.isSealed) this.#unsealing = undefined;",
+    ),
+  ),
+  bug(
     "leader reads unconfirmed",
     "a deposed leader serves reads",
     patch(

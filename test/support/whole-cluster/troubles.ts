@@ -7,8 +7,7 @@ export class Troubles {
   async during(trouble: () => Promise<void>): Promise<void> {
     this.#begun++;
     this.#running++;
-    await trouble();
-    this.#running--;
+    await trouble().finally(() => this.#running--);
   }
 
   /** For a trouble in progress. @returns whether it has been the only one since this call */

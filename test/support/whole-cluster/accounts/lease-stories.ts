@@ -133,6 +133,7 @@ function creation(
     marker: string,
     revokeOwner: () => Promise<unknown>,
   ) => Promise<unknown>,
+  revocationChance = 0.5,
 ): AccountStory {
   return async (actor, scene) => {
     const role = ROLES.owned;
@@ -158,7 +159,7 @@ function creation(
     await disturbing;
     if (creations > 0 && issued.outcome === "unserved")
       throw new Violation("failed requests have no effect", issued.summary);
-    if (actor.random.chance(0.5)) await revokeOwner();
+    if (actor.random.chance(revocationChance)) await revokeOwner();
   };
 }
 
@@ -215,6 +216,10 @@ export const LEASE_STORIES = {
     await revokeOwner();
   }),
   "interrupted-creation": creation((actor, scene, marker) => strikeAt(actor, scene, marker)),
+  /** Nothing revokes the lease, so the next leader must find the account by itself. */
+  "abandoned-creation": creation(async (actor, scene, marker) => {
+    if (await nextStatement(actor, scene, marker, { responseMs: 1500 })) await killLeader(actor, scene);
+  }, 0),
   "lost-creation": creation((actor, scene, marker) => loseNext(actor, scene, marker)),
   "rejected-creation": async (actor) => void (await requestAccount(actor, ROLES.broken)),
   /** Both renewals extend the account, and the database responds to the longer one last. */

@@ -57,5 +57,7 @@ export function drawAccountPlan(seed: number): Plan {
     ...some(["long-database-outage"], 0.04),
   ];
   const actions = names.map((name) => ({ name, atMs: random.between(0, SPAN_MS), seed: random.next() }));
+  // Before any snapshot, because a restore excuses the accounts that are newer.
+  actions.push({ name: "abandoned-creation", atMs: 0, seed: random.next() });
   return { seed, prepare, settings, actions: actions.sort((a, b) => a.atMs - b.atMs) };
 }

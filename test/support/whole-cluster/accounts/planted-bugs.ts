@@ -95,6 +95,18 @@ export const ACCOUNT_BUGS: readonly ClusterBug[] = [
     ],
   },
   {
+    name: "an abandoned lease is only deleted",
+    needs: ["abandoned-creation"],
+    story: "its account stays",
+    patches: [
+      {
+        file: `${LEASES}/lease-work.ts`,
+        find: "const ending: LeaseEntry =",
+        replace: "return void removeLease(transaction, lease); const ending =",
+      },
+    ],
+  },
+  {
     name: "an account is looked for once",
     needs: ["lost-creation"],
     story: "a paused machine sends its statement after the revocation",

@@ -113,7 +113,7 @@ async function seal(actor: Actor): Promise<void> {
   });
 }
 
-/** Reads the key's term from the disks, below the barrier. */
+/** Each of several concurrent rotations adds a key. Reads the key's term from the disks, below the barrier. */
 async function rotateKey(actor: Actor): Promise<void> {
   const termOfNewRecord = async (name: string): Promise<number> => {
     await change(actor, put(`kv1/${name}`, { a: "1" }));
@@ -122,13 +122,15 @@ async function rotateKey(actor: Actor): Promise<void> {
     return (stored && recordTerm(decodeStored(stored).value)) ?? Number.NaN;
   };
   const before = await termOfNewRecord(`${actor.name}-before`);
-  const { summary } = await change(actor, put("sys/rotate"));
+  const rotations = await Promise.all([1, 2, 3].map(() => change(actor, put("sys/rotate"))));
   if (actor.random.chance(0.5)) await actor.pause(0, 3000);
-  if ((await termOfNewRecord(`${actor.name}-after`)) <= before) throw new Violation(HAS_EFFECT, summary);
+  const added = (await termOfNewRecord(`${actor.name}-after`)) - before;
+  if (added < rotations.length)
+    throw new Violation(HAS_EFFECT, `${rotations.length} rotations by ${actor.name} add ${added} keys`);
 }
 
-async function switchAuditDevice(actor: Actor): Promise<void> {
-  const [path, file] = [`sys/audit/${actor.name}`, `${LOG_DIRECTORY}/${actor.name}.log`];
+async function switchAuditDevice(actor: Actor, name: string): Promise<void> {
+  const [path, file] = [`sys/audit/${name}`, `${LOG_DIRECTORY}/${name}.log`];
   const { secrecy } = actor.cluster;
   for (const call of [put(path, { type: "file", options: { file_path: file } }), remove(path)]) {
     const { summary } = await change(actor, call);
@@ -190,7 +192,8 @@ export const LEADER_CHANGES: Readonly<Record<string, Story>> = {
 /** These disturb no other story. */
 export const ROUTINES: Readonly<Record<string, Story>> = {
   "key-rotation": rotateKey,
-  "audit-device": switchAuditDevice,
+  "audit-device": async (actor) =>
+    void (await Promise.all([1, 2].map((at) => switchAuditDevice(actor, `${actor.name}-${at}`)))),
 };
 
 export const OPERATIONS: Readonly<Record<string, Story>> = {
