@@ -22,11 +22,14 @@ export interface LeaseHolderOptions {
   readonly lost: (reason: string) => void;
 }
 
+const JUMP_MS = 1000;
+
 export class LeaseHolder {
   readonly lease: Lease;
   readonly #options: LeaseHolderOptions;
   #term: number | undefined;
   #renewal: Promise<void> | undefined;
+  #writtenAtMs = 0;
   #removable = 0;
   /** The last term in which this node tried to lead. The store may have forgotten it. */
   #triedTerm = 0;
@@ -60,7 +63,14 @@ export class LeaseHolder {
     if (this.#term === undefined) return;
     const { access, lost } = this.#options;
     if (!this.isValid) lost("the lease was not renewed in time");
-    else if (this.lease.isRenewalDue(access.nowMs())) access.after(this.#renew());
+    else if (this.lease.isRenewalDue(access.nowMs()) || this.#hasTimeJumped) access.after(this.#renew());
+  }
+
+  /** Followers take log time from the lease. They need the current one to count an election. */
+  get #hasTimeJumped(): boolean {
+    const { access, time } = this.#options;
+    const gainedMs = time().logTimeMs - (this.lease.record?.logTimeMs ?? 0);
+    return !this.isRenewing && gainedMs > access.nowMs() - this.#writtenAtMs + JUMP_MS;
   }
 
   /** Tries to acquire the lease. @param begins the cluster to create if the store has none */
@@ -128,6 +138,7 @@ export class LeaseHolder {
 
   #written(bytes: Uint8Array, sinceMs: number): void {
     this.lease.written(bytes, sinceMs);
+    this.#writtenAtMs = sinceMs;
     this.#options.extended(this.lease.endMs);
   }
 

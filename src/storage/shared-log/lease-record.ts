@@ -56,9 +56,11 @@ export function decodeLease(bytes: Uint8Array): LeaseRecord {
 }
 
 /** @param isRenewed the record has just been written */
-export function timeNoteOf({ logTimeMs, offset }: LeaseRecord, isRenewed: boolean): TimeNote {
+export function timeNoteOf({ logTimeMs, offset, term, opened }: LeaseRecord, isRenewed: boolean): TimeNote {
   const isCurrent = offset !== undefined && logTimeMs - offset.confirmedAtMs < UNCONFIRMED_MS;
-  return { logTimeMs, isLogTimeWarm: isRenewed, wallMs: 0, offset: isCurrent ? offset : undefined };
+  // A node acquires the lease before it has counted an outage.
+  const isLogTimeWarm = isRenewed && opened?.term === term;
+  return { logTimeMs, isLogTimeWarm, wallMs: 0, offset: isCurrent ? offset : undefined };
 }
 
 export function firstLease(

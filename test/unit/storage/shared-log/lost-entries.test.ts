@@ -81,7 +81,9 @@ test("a standby has what the store has lost with its leader", async () => {
   const before = await written(cluster, "before");
   const backup = cluster.backup();
   const lost = await written(cluster, "lost");
-  await cluster.pass(500);
+  await cluster.until("the standby has read them", () =>
+    cluster.nodes.every((node) => keysOf(node).includes("lost-4")),
+  );
   const [leader] = cluster.leaders as [SimulatedNode];
   leader.isPaused = true;
   cluster.restore(backup);
