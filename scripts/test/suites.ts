@@ -43,11 +43,9 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "packaging/deploy/haproxy",
     "integration/cluster/{acme,aws,broker,certificates,config-clients,database,kmip,plugins,secrets-in-pods}",
     "integration/cluster/{moved-mount-snapshots,recover-large,recover-merged-entities,snapshot-comparison}",
-    "integration/cluster/{full-volumes,migrate,peer-loss,shared-storage*,sites}",
+    "integration/cluster/{full-volumes,migrate,peer-loss,planted-task-crashes,shared-storage*,sites,wrong-storage}",
     "integration/server/{recover-*,vault-import-*,vault-export,broker-run,*plugins*}",
     "packaging/installing/package",
-    // The nightly suite also has a long form of each.
-    "integration/{cluster/self-init-kills,durability/seal-storm}",
     "tooling/{bench/*,scripts/options}",
     "unit/apps/broker/{byte-ranges,charsets,content-encoding,early-response,http2-connections}",
     "unit/apps/broker/{guards,streams}",

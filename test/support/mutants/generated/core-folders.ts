@@ -10,7 +10,6 @@ const REQUESTS = [
   "unit/engines/kv/",
   "conformance/renewal-contract",
 ];
-const EXPIRY = ["unit/core/leases", "unit/core/effects", "unit/core/jobs"];
 const HTTP = ["unit/lib/http/", "unit/http-api/", "unit/apps/server/request/"];
 
 /** The tests are filters of `npm test`. */
@@ -38,10 +37,6 @@ export const CORE_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   "src/core/tokens/": ["unit/core/tokens", "unit/core/leases", "unit/core/wrapping", ...AUTHORIZATION],
   "src/core/policies/": ["unit/core/policies", "unit/core/model", "unit/core/events", ...AUTHORIZATION],
   "src/core/audit/": ["unit/core/audit", "unit/core/activity"],
-  "src/core/leases/": EXPIRY,
-  "src/core/effects/": EXPIRY,
-  "src/core/jobs/": EXPIRY,
-  "src/apps/server/request/forwarding/": ["unit/apps/server/request/"],
   "src/lib/http/": HTTP,
   "src/http-api/": HTTP,
 };
