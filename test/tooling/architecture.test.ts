@@ -139,7 +139,7 @@ test("unit tests mirror the source tree", () => {
 });
 
 test("each of the 18 source folders imports only the folders before it", () => {
-  // Decoders of earlier formats are pure, so that whoever stores a record can import them.
+  // Decoders of earlier formats are pure, so that any layer that stores a record can import them.
   const rank = (layer: string): number =>
     layer === "migrations/records" ? 0 : FOLDERS.indexOf(layer.split("/")[0] ?? "");
   const upward = Object.entries(LAYERS).flatMap(([layer, allowed]) =>

@@ -82,7 +82,7 @@ interface Held {
 
 /** Bounds the search for the login behind a token. */
 const MAX_ANCESTORS = 1000;
-/** Stored in place of a limited token's entity, so that code that ignores the limit finds nobody. */
+/** Stored in place of a limited token's entity, so that code that ignores the limit finds none. */
 const NO_SUCH_ENTITY = "limited-token";
 
 export class Delegations {

@@ -26,7 +26,7 @@ export interface LoginAlias {
 export interface Delegator {
   /** The display name of the token. */
   readonly name: string;
-  /** For a limited token, an ID that no entity has, so that code that ignores limits finds nobody. */
+  /** For a limited token, an ID that no entity has, so that code that ignores limits finds none. */
   readonly entityId: string;
   /** The entity of a token with `identityLimit` or `restrictedBy`. */
   readonly limitedEntityId?: string;

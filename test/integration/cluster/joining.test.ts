@@ -58,7 +58,7 @@ function keyOf({ sealed_secret: sealed }: Challenge): Uint8Array {
   return joinKey(secret.reveal());
 }
 
-test("a challenge gives the sealed root key to nobody", async () => {
+test("a challenge never contains the sealed root key", async () => {
   const given = await challenge();
   assert.deepEqual(Object.keys(given).sort(), ["challenge", "seal_config", "sealed_secret"]);
 });
