@@ -216,7 +216,7 @@ export const LEASE_STORIES = {
     await revokeOwner();
   }),
   "interrupted-creation": creation((actor, scene, marker) => strikeAt(actor, scene, marker)),
-  /** Nothing revokes the lease, so the next leader must find the account by itself. */
+  /** Nothing revokes the lease, so the next leader must find the account without help. */
   "abandoned-creation": creation(async (actor, scene, marker) => {
     if (await nextStatement(actor, scene, marker, { responseMs: 1500 })) await killLeader(actor, scene);
   }, 0),

@@ -21,7 +21,7 @@ export const RACES: Readonly<Record<string, Story>> = {
       const leader = cluster.leader(random);
       const standby = random.pick(cluster.others(leader) as [typeof leader]);
       const end = cluster.network.delay(leader.machine, standby.machine, 200);
-      // Each request thread asks the leader by itself.
+      // Each request thread asks the leader separately.
       const overlap = () => Promise.all([1, 2].map(() => use(actor, fact, read, standby)));
       actor.begin(overlap());
       await actor.pause(20, 30);
