@@ -10,7 +10,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "#test/command/read-options.ts";
-import { programOf, THIS_CHECKOUT } from "./beside/entrants.ts";
+import { layOutImage, programOf, THIS_CHECKOUT } from "./beside/entrants.ts";
 import { loginsOf } from "./fleet/fleet-logins.ts";
 import { VaultCluster } from "./process/vault-cluster.ts";
 import { finishReport } from "./report/finish-report.ts";
@@ -41,7 +41,7 @@ try {
   });
   const config = await writeConfig(cluster);
   const programs = [
-    { name: "coffer", path: layOutImage() },
+    { name: "coffer", path: layOutImage(join(scratch, "image")) },
     ...others.map((name) => programOf(name, scratch)),
   ];
   // Fills the page cache and the compile cache.
@@ -60,17 +60,6 @@ try {
   finishReport(report, { json: options.json, isQuick: options.quick });
 } finally {
   rmSync(scratch, { recursive: true, force: true });
-}
-
-/** @returns the launcher */
-function layOutImage(): string {
-  const folder = join(scratch, "image");
-  execFileSync(process.execPath, [
-    "--no-warnings",
-    join(import.meta.dirname, "../deploy/docker/layout.ts"),
-    folder,
-  ]);
-  return join(folder, "bin/vault");
 }
 
 /** @returns the agent's configuration file */

@@ -17,18 +17,13 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
     file: "beside.ts",
     says: "the default: three nodes with TLS and audit, beside the last release, Vault or OpenBao",
   },
+  features: {
+    file: "features.ts",
+    says: "every feature for one client, by HTTP or CLI, beside Vault or OpenBao",
+  },
   fleet: { file: "fleet.ts", says: "thousands of pods connect, log in and read, beside Vault or OpenBao" },
   "agent-start": { file: "agent-start.ts", says: "CPU time of an init container, beside Vault Agent" },
   everyday: { file: "everyday.ts", says: "the cost of 30 requests per second, beside Vault or OpenBao" },
-  kv: { file: "kv.ts", says: "a whole node under load: kv and token lookups beside bare Hono" },
-  transit: {
-    file: "transit.ts",
-    says: "a whole node under load: encryption and signatures beside bare Hono",
-  },
-  cluster: {
-    file: "cluster.ts",
-    says: "three nodes under load: kv asked of the leader and of a standby",
-  },
   failover: {
     file: "failover.ts",
     says: "three nodes lose their leader: how long nobody's write is acknowledged",
@@ -46,10 +41,6 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
     file: "bulk.ts",
     says: "large data: snapshot, restore, node replacement, start and expiry, beside Vault or OpenBao",
   },
-  accounts: {
-    file: "accounts.ts",
-    says: "accounts of a PostgreSQL, one after the other: how many kv writes each costs",
-  },
   scale: {
     file: "scale.ts",
     says: "large data and stalled clients within 1 GiB, idle costs, expiring tokens",
@@ -58,20 +49,10 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
   queues: { file: "queues.ts", says: "a burst of 20 seconds' work for each queue, without retries" },
   memory: { file: "memory.ts", says: "full caches, idle connections and a fleet's burst within 1 GiB" },
   bodies: { file: "bodies.ts", says: "many large bodies at once: memory, and reads beside them" },
-  idle: { file: "idle.ts", says: "three nodes of which nobody wants anything: processor time by thread" },
   revocation: {
     file: "revocation.ts",
     says: "one node with 100,000 revoked certificates: revocations, lists, OCSP",
   },
-  openbao: { file: "openbao.ts", says: "the same requests to Coffer and to OpenBao, in turns" },
-  "kv-handlers": { file: "kv-handlers.ts", says: "what kv's handlers cost beside their encryption" },
-  "http-front": { file: "http-front.ts", says: "what the HTTP front costs above bare Hono" },
-  consensus: { file: "consensus.ts", says: "writes below the core: consensus thread, log thread, LevelDB" },
-  log: {
-    file: "log-append.ts",
-    says: "the log store beside raw writev + fdatasync, with and without logins",
-  },
-  raft: { file: "raft-core.ts", says: "the Raft core alone: three nodes in memory, on one thread" },
 };
 
 const [name = "", ...rest] = process.argv.slice(2);

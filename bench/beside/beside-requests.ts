@@ -2,17 +2,23 @@
 import type { HttpClient } from "#test/http-client/http-client.ts";
 import { KV_ROWS, type KvRow, requestOf as kvRequestOf } from "../kv/kv-requests.ts";
 import type { RequestParts } from "../load/request-parts.ts";
-import { requestOf as transitRequestOf } from "../transit/transit-requests.ts";
 
 export const BESIDE_ROWS = [...KV_ROWS, "transit encrypt", "token create"] as const;
 export type BesideRow = KvRow | "transit encrypt" | "token create";
 
 export const USUAL_ROWS: readonly BesideRow[] = ["kv2 read", "transit encrypt", "kv2 write"];
 
+const PLAINTEXT = Buffer.from("4111 1111 1111 1111; A. Lovelace").toString("base64");
+
 export function requestOf(row: BesideRow, token: string): RequestParts {
   switch (row) {
     case "transit encrypt":
-      return { ...transitRequestOf("encrypt", []), token };
+      return {
+        method: "POST",
+        path: "/v1/transit/encrypt/bench",
+        body: JSON.stringify({ plaintext: PLAINTEXT }),
+        token,
+      };
     case "token create":
       return {
         method: "POST",

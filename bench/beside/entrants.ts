@@ -1,4 +1,5 @@
 // The servers that take part: this checkout, earlier commits and other programs, as one node or as three.
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fillKv } from "../kv/fill-kv.ts";
@@ -22,6 +23,13 @@ export function programOf(name: string, folder: string): Program {
   if (name === "") return { name, path: THIS_CHECKOUT, countsAllocations: true };
   if (existsSync(name)) return { name, path: resolve(name), countsAllocations: false };
   return { name, path: checkOut(name, join(folder, name)), countsAllocations: true };
+}
+
+/** Installs this checkout as the standard image has it. @returns the launcher */
+export function layOutImage(folder: string): string {
+  const script = join(import.meta.dirname, "../../deploy/docker/layout.ts");
+  execFileSync(process.execPath, ["--no-warnings", script, folder]);
+  return join(folder, "bin/vault");
 }
 
 export interface EntrantOptions {

@@ -1,8 +1,9 @@
 // Nothing happens to the nodes, at half of what they can take: nobody may ask for an election.
-import type { AppCluster } from "../cluster/app-cluster.ts";
+
 import { requestOf } from "../kv/kv-requests.ts";
 import { Load } from "../load/load.ts";
 import type { Row } from "../report/report.ts";
+import type { AppCluster } from "./app-cluster.ts";
 
 const CONNECTIONS = 32;
 const KEYS = 1000;

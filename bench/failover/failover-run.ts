@@ -2,8 +2,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { until } from "#test/until.ts";
-import type { AppCluster } from "../cluster/app-cluster.ts";
 import { median, type Row } from "../report/report.ts";
+import type { AppCluster } from "./app-cluster.ts";
 import { FAULTS, type Fault, type FaultName } from "./faults.ts";
 import type { WriteResult, Writers } from "./writers.ts";
 

@@ -1,4 +1,4 @@
-// The requests of the kv bench.
+// The KV requests that benchmarks send under load.
 import type { RequestParts } from "../load/request-parts.ts";
 
 const VALUE = {
@@ -21,8 +21,4 @@ const REQUESTS: Record<KvRow, RequestParts> = {
 
 export function requestOf(row: KvRow, token: string): RequestParts {
   return { ...REQUESTS[row], token };
-}
-
-export function isWrite(row: KvRow): boolean {
-  return REQUESTS[row].method === "POST";
 }

@@ -6,7 +6,6 @@ import { Load } from "../load/load.ts";
 import type { LoadOrder, Slice } from "../load/load-process.ts";
 import { HEALTH, probeUntil } from "../load/probe.ts";
 import type { RequestParts } from "../load/request-parts.ts";
-import { prepareLogins, requestFor } from "../openbao/login-requests.ts";
 import { PeakMemory } from "../process/usage.ts";
 import type { VaultCluster } from "../process/vault-cluster.ts";
 import { atLeast, atMost, type Report, type Row } from "../report/report.ts";
@@ -19,7 +18,8 @@ const MAX_P99_MS = 1000;
 const MAX_OF_CALM = 3;
 const MIN_OF_CAPACITY = 0.7;
 const PROBE_PAUSE_MS = 500;
-const LOGIN = requestFor("approle login", "");
+const IDS = { role_id: "bench-role", secret_id: "bench-secret-0123456789" };
+const LOGIN: RequestParts = { method: "POST", path: "/v1/auth/approle/login", body: JSON.stringify(IDS) };
 
 export interface StormPlan {
   /** The rate of logins, as a multiple of the highest rate that the cluster serves. */
@@ -40,7 +40,13 @@ export async function loginStorm(
   const { token } = cluster;
   const target = cluster.targetOf(node);
   using root = cluster.root;
-  await prepareLogins(root);
+  const role = "/v1/auth/approle/role/bench";
+  (await root.put("/v1/sys/auth/approle", { type: "approle" })).expect(204);
+  (await root.put(role, { role_id: IDS.role_id, token_policies: ["app"], token_ttl: "10m" })).expect(
+    200,
+    204,
+  );
+  (await root.put(`${role}/custom-secret-id`, { secret_id: IDS.secret_id })).expect(200);
   await fillKv({ target, token, keys: KEYS, rows: ["kv2 write"] });
   using loads = new DisposableStack();
   async function open(

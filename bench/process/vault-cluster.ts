@@ -1,5 +1,5 @@
 // A test cluster of any program with Vault's command line and API, such as Vault, OpenBao or an earlier Coffer,
-// prepared for a benchmark: unsealed, and with the kv benchmark's data.
+// prepared for a benchmark: unsealed, and with KV mounts and an application's token.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { issue } from "#test/certificates/test-authority.ts";

@@ -9,6 +9,8 @@ export interface HttpClientOptions {
   address: string;
   /** PEM to trust. */
   ca?: string | Buffer | undefined;
+  /** A client certificate, as PEM. */
+  identity?: { cert: string; key: string };
   token?: string | undefined;
   /** Of all requests; "": the root. */
   namespace?: string;
@@ -35,7 +37,9 @@ export class HttpClient implements Disposable {
   constructor(options: HttpClientOptions) {
     this.#options = options;
     const pool = { keepAlive: true, maxSockets: options.sockets ?? 64 };
-    this.#agent = this.#isTls ? new HttpsAgent({ ...pool, ca: options.ca }) : new HttpAgent(pool);
+    this.#agent = this.#isTls
+      ? new HttpsAgent({ ...pool, ...options.identity, ca: options.ca })
+      : new HttpAgent(pool);
   }
 
   get #isTls(): boolean {

@@ -2,19 +2,13 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { describe, test } from "node:test";
-import { postgresqlMissing } from "#test/databases/postgresql.ts";
 import { withoutOwnNetworks } from "#test/sites/own-network.ts";
 
 const SHORTEST: Readonly<Record<string, readonly string[]>> = {
-  transit: ["--only=encrypt", "--connections=32"],
-  cluster: ["--connections=32"],
+  features: ["--standby"],
   "lost-leader": ["--only=kill"],
-  idle: [],
   "agent-start": [],
   everyday: ["floor", "--rows=mixed"],
-  "kv-handlers": [],
-  "http-front": ["--only=http1,GET"],
-  log: ["--seconds=1"],
   bodies: ["--count=2"],
   revocation: ["--certificates=200"],
   bulk: ["floor", "--client"],
@@ -22,11 +16,10 @@ const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   overload: [],
   queues: ["--only=password_hash,outbound"],
   memory: ["--nodes=1", "--limit=0"],
-  accounts: [],
   sites: ["--writes=10"],
 };
-/** Other test files run these. `beside` is a step of the gate; `openbao` and `degraded` need programs that not every machine has. */
-const ELSEWHERE = ["kv", "raft", "consensus", "failover", "fleet", "beside", "openbao", "degraded"];
+/** Other test files run these. `beside` is a step of the gate; `degraded` needs programs that not every machine has. */
+const ELSEWHERE = ["failover", "fleet", "beside", "degraded"];
 
 function bench(...options: string[]): { status: number | null; stdout: string; stderr: string } {
   return spawnSync(process.execPath, ["--no-warnings", "bench/main.ts", ...options], { encoding: "utf8" });
@@ -34,7 +27,7 @@ function bench(...options: string[]): { status: number | null; stdout: string; s
 
 describe("the shortest form of each bench", () => {
   for (const [name, options] of Object.entries(SHORTEST)) {
-    const skip = (name === "accounts" && postgresqlMissing()) || (name === "sites" && withoutOwnNetworks());
+    const skip = name === "sites" && withoutOwnNetworks();
     test(name, { skip }, () => {
       const { status, stdout, stderr } = bench(name, "--quick", ...options);
       assert.equal(status, 0, stdout + stderr);

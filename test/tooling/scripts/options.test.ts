@@ -8,7 +8,7 @@ function run(...words: string[]): { status: number | null; stdout: string; stder
 }
 
 test("--help says how a command is called", () => {
-  for (const file of ["scripts/test/chaos.ts", "scripts/test/sim.ts", "bench/kv.ts"]) {
+  for (const file of ["scripts/test/chaos.ts", "scripts/test/sim.ts", "bench/beside.ts"]) {
     const { status, stdout, stderr } = run(file, "--help");
     assert.deepEqual([status, stderr], [0, ""], file);
     assert.match(stdout, /npm run [a-z]+ -- .*\[--/, file);
@@ -19,7 +19,7 @@ test("a number that is none, an unknown option and an unknown name end a command
   const wrong = [
     ["scripts/test/kill-loop.ts", "--rounds=ten", /^--rounds takes a number from 0 on/],
     ["scripts/test/seal-storm.ts", "--seal=10", /^Unknown option '--seal'/],
-    ["bench/kv.ts", "--only=kv2 reads", /^--only takes kv2 read, .*; there is no "kv2 reads"/],
+    ["bench/beside.ts", "--only=kv2 reads", /^--only takes kv2 read, .*; there is no "kv2 reads"/],
   ] as const;
   for (const [file, word, says] of wrong) {
     const { status, stdout, stderr } = run(file, word);

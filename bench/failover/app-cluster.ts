@@ -1,4 +1,4 @@
-// Nodes as processes of their own, with what the kv bench's node has.
+// Nodes as processes of their own, with KV mounts and an application's token.
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { Exposition } from "#test/exposition.ts";
