@@ -19,8 +19,13 @@ interface SourceTextJson {
 }
 const sourceText = JSON as unknown as SourceTextJson;
 
-/** @throws SyntaxError when `text` is not JSON, RangeError when it is nested too deeply to walk */
+/** Matches every number that may print differently as a double, and some text in strings. */
+const MAY_CHANGE = /(?:^|[:,[])\s*(?:-|\d{16}|\d+[.eE])/;
+
+/** @throws SyntaxError when `text` is not JSON. RangeError is possible when it is nested very deeply */
 export function parseJson(text: string): Json {
+  // A reviver makes parsing several times slower.
+  if (!MAY_CHANGE.test(text)) return JSON.parse(text) as Json;
   return sourceText.parse(text, (_key, value, context) => {
     if (typeof value !== "number" || context.source === undefined) return value;
     return String(value) === context.source ? value : sourceText.rawJSON(context.source);

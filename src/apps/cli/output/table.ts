@@ -41,7 +41,7 @@ function shownCells(row: readonly string[]): string[] {
 function naturalWidths(rows: Rows, measure = widthOf): number[] {
   const widths: number[] = [];
   for (const row of rows) {
-    for (const [index, cell] of row.entries()) widths[index] = Math.max(widths[index] ?? 0, measure(cell));
+    for (let at = 0; at < row.length; at++) widths[at] = Math.max(widths[at] ?? 0, measure(row[at] ?? ""));
   }
   return widths;
 }
@@ -64,15 +64,20 @@ function fittingWidths(rows: Rows, width: number | undefined): number[] | undefi
 }
 
 function rowText(row: readonly string[], widths: readonly number[], wraps: boolean): string {
+  if (!wraps) return lineText(row, widths);
   // Multi-line text is not wrapped.
   const cells = row.map((cell, index) =>
-    wraps && !cell.includes("\n") ? wrapWords(cell, widths[index] ?? 0) : [cell],
+    cell.includes("\n") ? [cell] : wrapWords(cell, widths[index] ?? 0),
   );
   const height = Math.max(...cells.map((lines) => lines.length));
-  return Array.from({ length: height }, (_, at) => {
-    const line = cells.map((lines, index) => padded(lines[at] ?? "", widths[index] ?? 0));
-    return `${line.join(BETWEEN).trimEnd()}\n`;
-  }).join("");
+  const lineAt = (at: number): string[] => cells.map((lines) => lines[at] ?? "");
+  return Array.from({ length: height }, (_, at) => lineText(lineAt(at), widths)).join("");
+}
+
+function lineText(cells: readonly string[], widths: readonly number[]): string {
+  const last = cells.length - 1;
+  const shown = cells.map((cell, index) => (index === last ? cell : padded(cell, widths[index] ?? 0)));
+  return `${shown.join(BETWEEN).trimEnd()}\n`;
 }
 
 /** One line per cell and an empty line between rows. Empty cells are omitted, since wide tables have many. */

@@ -4,7 +4,8 @@ import { isJsonObject, isRawNumber, numberOf, parseJson, stringifyJson } from "#
 
 test("numbers that a double cannot hold come out as they went in", () => {
   for (const text of ["9007199254740993", "1.50", "1e400", "-0", "1E5", "123456789012345678901234567890"]) {
-    assert.equal(stringifyJson(parseJson(`{"n":${text}}`)), `{"n":${text}}`);
+    for (const json of [text, `{"n":${text}}`, `[${text}]`, `["a",${text}]`, `{"n":\r\n\t ${text}}`])
+      assert.equal(stringifyJson(parseJson(json)), json.replace(/\s/g, ""));
   }
 });
 
