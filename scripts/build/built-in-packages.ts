@@ -28,7 +28,9 @@ const LOADED_AT_START = [
   "qr",
   "ws",
 ];
-const BUILT_IN = [...NOT_INSTALLED, ...LOADED_AT_START];
+/** Every agent loads it, and its import of `crypto` would evaluate that module's lazy exports (bundle.ts). */
+const LOADED_BY_AGENT = ["bcryptjs"];
+const BUILT_IN = [...NOT_INSTALLED, ...LOADED_AT_START, ...LOADED_BY_AGENT];
 /** Of what they import: what takes its place. */
 const REPLACED: Readonly<Record<string, string>> = {
   // For servers that tell of their connections by gRPC itself.

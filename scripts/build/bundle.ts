@@ -13,6 +13,7 @@ import { versionLine } from "#lib/base/version.ts";
 import { buildPage } from "./build-ui.ts";
 import { builtInPackages, isBuiltIn } from "./built-in-packages.ts";
 import { bundledLicenses } from "./bundled-licenses.ts";
+import { commonChunk } from "./common-chunk.ts";
 import { currentCommit } from "./current-commit.ts";
 import { optionalAtStartup } from "./server-core.ts";
 
@@ -24,6 +25,17 @@ const utf8 = new TextEncoder();
 const utf8Text = new TextDecoder();
 /** Nodes that still run may load parts of the program that they were started from. */
 const KEPT_MS = isPackage ? 0 : 24 * 60 * 60 * 1000;
+
+/** By entry point. None may import node:tls, which a client without TLS does not need. */
+const COMMON_MODULES: Readonly<Record<string, readonly string[]>> = {
+  "src/main.ts": [
+    ...["cli", "open-client", "token-helper"].map((name) => `src/apps/cli/${name}.ts`),
+    ...["input/data-arguments", "input/paths", "output/print"].map((name) => `src/apps/cli/${name}.ts`),
+    ...["print-secret", "secret-path"].map((name) => `src/apps/cli/commands/kv/${name}.ts`),
+    ...["reject-code-from-strings", "shell-word", "trust-anchors"].map((name) => `src/lib/base/${name}.ts`),
+  ],
+  "src/apps/agent/agent-command.ts": ["src/apps/agent/agent-command.ts"],
+};
 
 const packages: Plugin = {
   name: "packages",
@@ -60,7 +72,8 @@ const serverApart: Plugin = {
 const lazyNodeExports: Plugin = {
   name: "lazy exports of Node",
   setup({ onLoad, onResolve }) {
-    onResolve({ filter: /^node:(buffer|crypto|fs|net|tls|util)$/ }, ({ path, kind, importer }) =>
+    const filter = /^(node:)?(buffer|crypto|fs|module|net|stream|tls|url|util|v8)$/;
+    onResolve({ filter }, ({ path, kind, importer }) =>
       kind === "import-statement"
         ? { path, namespace: "lazy", suffix: `?${relative(root, importer)}`, sideEffects: false }
         : undefined,
@@ -136,11 +149,11 @@ const options = {
   write: false,
 } satisfies BuildOptions;
 const built = await Promise.all([
-  ...["src/main.ts", "src/apps/agent/agent-command.ts"].map((entry) =>
+  ...Object.entries(COMMON_MODULES).map(([entry, modules]) =>
     build({
       ...options,
       entryPoints: [entry],
-      plugins: [serverApart, builtInPackages, lazyNodeExports, packages],
+      plugins: [serverApart, commonChunk(root, modules), builtInPackages, lazyNodeExports, packages],
     }),
   ),
   build({

@@ -1,5 +1,6 @@
-// Stores the token between commands: in ~/.vault-token, or with a program named in ~/.vault.
-import { chmod, open, readFile, rename, rm, stat } from "node:fs/promises";
+// Stores the token between commands: in ~/.vault-token, or with a program named in ~/.vault. File access
+// is synchronous, because loading node:fs/promises would delay every command.
+import { chmodSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { decodeText } from "#lib/base/text-file.ts";
 import { setting } from "#lib/client/environment.ts";
@@ -30,7 +31,7 @@ export async function openTokenHelper(terminal: Terminal, address?: string): Pro
 }
 
 async function helperProgram(configPath: string, homeDirectory: string): Promise<string | undefined> {
-  const bytes = await readFile(configPath).catch((error: NodeJS.ErrnoException) => {
+  const bytes = readOr(configPath, (error) => {
     if (error.code === "ENOENT" || error.code === "EISDIR" || error.code === "ENOTDIR") return undefined;
     throw new CliError(`failed to get token helper: ${configPath}: ${fileFault(error)}`, 2, error);
   });
@@ -39,6 +40,14 @@ async function helperProgram(configPath: string, homeDirectory: string): Promise
   const helper = await readHelperConfig(text, configPath);
   if (helper === undefined || helper === "") return undefined;
   return helper.startsWith("~/") ? join(homeDirectory, helper.slice(2)) : resolve(helper);
+}
+
+function readOr<T>(path: string, onError: (error: NodeJS.ErrnoException) => T): Uint8Array | T {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    return onError(error as NodeJS.ErrnoException);
+  }
 }
 
 /** Stores the token in a file that only its owner can read. */
@@ -52,14 +61,14 @@ class TokenFile implements TokenHelper {
   }
 
   async get(): Promise<string | undefined> {
-    const bytes = await readFile(this.path).catch((error: NodeJS.ErrnoException) => {
+    const bytes = readOr(this.path, (error) => {
       if (error.code === "ENOENT") return new Uint8Array();
       throw new CliError(`failed to read the token file ${this.path}: ${fileFault(error)}`, 2, error);
     });
     // The file may have been written manually, for example with PowerShell.
     const text = decodeText(bytes) ?? new TextDecoder().decode(bytes);
     if (text.trim() === "") return undefined;
-    await this.#warnWhenOthersMayRead();
+    this.#warnWhenOthersMayRead();
     return text.trim();
   }
 
@@ -67,28 +76,22 @@ class TokenFile implements TokenHelper {
     const { randomBase62 } = await import("#lib/crypto/random-text.ts");
     const temporary = `${this.path}.${randomBase62(12)}`;
     try {
-      const file = await open(temporary, "wx", 0o600);
-      try {
-        await file.writeFile(token);
-        await file.sync();
-      } finally {
-        await file.close();
-      }
-      await rename(temporary, this.path);
+      writeFileSync(temporary, token, { flag: "wx", mode: 0o600, flush: true });
+      renameSync(temporary, this.path);
     } catch (error) {
-      await rm(temporary, { force: true });
+      rmSync(temporary, { force: true });
       throw error;
     }
     // The umask may have removed more permissions than necessary.
-    await chmod(this.path, 0o600);
+    chmodSync(this.path, 0o600);
   }
 
   async erase(): Promise<void> {
-    await rm(this.path, { force: true });
+    rmSync(this.path, { force: true });
   }
 
-  async #warnWhenOthersMayRead(): Promise<void> {
-    const { mode } = await stat(this.path);
+  #warnWhenOthersMayRead(): void {
+    const { mode } = statSync(this.path);
     if ((mode & 0o077) === 0) return;
     const octal = (mode & 0o777).toString(8).padStart(4, "0");
     this.#warn(

@@ -2,7 +2,7 @@
 import type { Agent, AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
 import type { LookupFunction } from "node:net";
 import type { Readable } from "node:stream";
-import type { FileFingerprints } from "./file-fingerprints.ts";
+import { FileFingerprints } from "./file-fingerprints.ts";
 import type { ProxySettings } from "./proxy-settings.ts";
 import { hostHeaderOf, type ServerAddress } from "./server-address.ts";
 import type { TlsSettings } from "./tls-settings.ts";
@@ -176,7 +176,6 @@ async function secureDialer(tls: TlsSettings, pool: AgentOptions, isProxied: boo
   const { Agent: DirectAgent, request } = process.getBuiltinModule("node:https");
   const Agent = isProxied ? (await import("./tunnel-agent.ts")).TunnelAgent : DirectAgent;
   const { connectionOptionsOf, tlsFiles } = await import("./tls-settings.ts");
-  const { FileFingerprints } = await import("./file-fingerprints.ts");
   // Taken before the files are read, so that no change is missed.
   const files = new FileFingerprints(tlsFiles(tls));
   return { request, agent: new Agent({ ...pool, ...(await connectionOptionsOf(tls)) }), files };

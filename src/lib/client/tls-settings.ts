@@ -1,6 +1,5 @@
 // Certificates that the client trusts and presents. Files are read at the first connection and after changes.
-import { type Dirent, readdirSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { type Dirent, readdirSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
 import {
@@ -75,7 +74,7 @@ type SecureOptions = Pick<
  * are still reloaded when they change. @throws Error that names the setting and the file
  */
 export async function withPresentIdentity(settings: TlsSettings): Promise<TlsSettings> {
-  const { cert, key } = await clientIdentity(settings);
+  const { cert, key } = clientIdentity(settings);
   if (cert === undefined || key === undefined) return settings;
   const [certificateBytes, keyBytes] = [utf8(cert), utf8(key)];
   return { ...settings, certificateFile: undefined, keyFile: undefined, certificateBytes, keyBytes };
@@ -83,8 +82,8 @@ export async function withPresentIdentity(settings: TlsSettings): Promise<TlsSet
 
 /** @throws Error that names the setting and the file */
 export async function loadTlsSettings(settings: TlsSettings): Promise<SecureOptions> {
-  const ca = settings.skipVerify === true ? undefined : await trustedRoots(settings);
-  const identity = await clientIdentity(settings);
+  const ca = settings.skipVerify === true ? undefined : trustedRoots(settings);
+  const identity = clientIdentity(settings);
   return {
     minVersion: settings.requiresTls13 === true ? "TLSv1.3" : "TLSv1.2",
     rejectUnauthorized: settings.skipVerify !== true,
@@ -129,17 +128,17 @@ async function loadConnectionOptions(settings: TlsSettings): Promise<ConnectionO
   return { ...rest, secureContext };
 }
 
-async function trustedRoots(settings: TlsSettings): Promise<string[]> {
-  const configured = await configuredRoots(settings);
+function trustedRoots(settings: TlsSettings): string[] {
+  const configured = configuredRoots(settings);
   return configured && !settings.alsoTrustsSystem
     ? configured
     : [...(configured ?? []), ...systemAuthorities()];
 }
 
-async function configuredRoots(settings: TlsSettings): Promise<string[] | undefined> {
-  if (settings.caFile !== undefined) return trustAnchors(await readPem("CA certificate", settings.caFile));
+function configuredRoots(settings: TlsSettings): string[] | undefined {
+  if (settings.caFile !== undefined) return trustAnchors(readPem("CA certificate", settings.caFile));
   if (settings.caBytes !== undefined) return trustAnchors(settings.caBytes);
-  if (settings.caDirectory !== undefined) return await readDirectory(settings.caDirectory);
+  if (settings.caDirectory !== undefined) return readDirectory(settings.caDirectory);
   return undefined;
 }
 
@@ -150,11 +149,10 @@ export function systemAuthorities(): string[] {
   return [...new Map(all.map((pem) => [pem.replace(/\s+/g, ""), pem])).values()];
 }
 
-async function readDirectory(directory: string): Promise<string[]> {
+function readDirectory(directory: string): string[] {
   const files = caFilesIn(directory);
   if (files.length === 0) throw new Error(`the CA directory ${directory} is empty`);
-  const read = files.sort().map((file) => readPem("CA certificate", file));
-  return (await Promise.all(read)).flatMap(trustAnchors);
+  return files.sort().flatMap((file) => trustAnchors(readPem("CA certificate", file)));
 }
 
 function caFilesIn(directory: string): string[] {
@@ -166,12 +164,10 @@ function caFilesIn(directory: string): string[] {
   }
 }
 
-async function clientIdentity({
-  certificateFile,
-  keyFile,
-  certificateBytes,
-  keyBytes,
-}: TlsSettings): Promise<{ cert?: string; key?: string }> {
+function clientIdentity({ certificateFile, keyFile, certificateBytes, keyBytes }: TlsSettings): {
+  cert?: string;
+  key?: string;
+} {
   if (certificateBytes !== undefined && keyBytes !== undefined) {
     return { cert: cleanPem(certificateBytes), key: cleanPem(keyBytes) };
   }
@@ -179,17 +175,17 @@ async function clientIdentity({
   if (certificateFile === undefined || keyFile === undefined) {
     throw new Error("both client cert and client key must be provided");
   }
-  const [cert, key] = await Promise.all([
-    readPem("client certificate", certificateFile),
-    readPem("client key", keyFile),
-  ]);
-  return { cert, key };
+  return { cert: readPem("client certificate", certificateFile), key: readPem("client key", keyFile) };
 }
 
-async function readPem(what: string, path: string): Promise<string> {
-  const bytes = await readFile(path).catch((error: unknown) => {
+/** Synchronous, since node:fs/promises and its threads take longer to start than these small files to read. */
+function readPem(what: string, path: string): string {
+  let bytes: Uint8Array;
+  try {
+    bytes = readFileSync(path);
+  } catch (error) {
     throw new Error(`cannot read the ${what} ${path}: ${reasonOf(error)}`, { cause: error });
-  });
+  }
   if (pemBlocks(bytes).length === 0) throw new Error(`the ${what} ${path} ${pemFault(bytes)}`);
   return cleanPem(bytes);
 }

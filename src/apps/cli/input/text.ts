@@ -1,5 +1,4 @@
 // Reads the files that arguments name.
-import { readFile } from "node:fs/promises";
 import { decodeText, placeOfFault } from "#lib/base/text-file.ts";
 import { CliError, type FailureCode } from "../cli-error.ts";
 import type { Terminal } from "../terminal.ts";
@@ -27,6 +26,8 @@ export async function readTextFile(
 
 /** @throws the result of `failure` for a reason such as "open me.txt: no such file or directory" */
 export async function readFileOr(path: string, failure: (reason: string) => CliError): Promise<Buffer> {
+  // Most commands read no file, and start faster without this module.
+  const { readFile } = await import("node:fs/promises");
   return await readFile(path).catch((error: Error) => {
     throw failure(`open ${path}: ${fileFault(error)}`);
   });

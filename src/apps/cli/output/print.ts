@@ -5,6 +5,8 @@ import type { Envelope } from "#lib/client/envelope.ts";
 import { isJsonObject, type Json, type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import type { Call, OutputFormat } from "../call.ts";
 import { CliError } from "../cli-error.ts";
+import { dataRows, envelopeRows, fieldValue } from "./envelope-fields.ts";
+import { envelopeJson, jsonOutput, sortedMembers } from "./json.ts";
 import { table } from "./table.ts";
 import { escapeControls, plainText } from "./text.ts";
 
@@ -15,15 +17,12 @@ type Order = "sorted" | "fixed";
 /** Prints a response, or one value with -field. */
 export async function printEnvelope(call: AnyCall, envelope: Envelope): Promise<undefined> {
   if (call.field !== undefined) {
-    const { fieldValue } = await import("./envelope-fields.ts");
     printWarnings(call, envelope.warnings);
     return await printField(call, fieldValue(envelope, call.field), call.field);
   }
   if (call.format !== "table") {
-    const { envelopeJson } = await import("./json.ts");
     return await printValue(call, envelopeJson(envelope), "fixed");
   }
-  const { envelopeRows } = await import("./envelope-fields.ts");
   printRows(call, envelopeRows(envelope));
   printWarnings(call, envelope.warnings);
 }
@@ -36,7 +35,6 @@ export async function printData(
 ): Promise<undefined> {
   if (call.field !== undefined) return await printField(call, data[call.field], call.field);
   if (call.format !== "table") return await printValue(call, data, order);
-  const { dataRows } = await import("./envelope-fields.ts");
   printRows(call, dataRows(data));
 }
 
@@ -124,10 +122,7 @@ export function printDone(call: AnyCall, sentence: string): void {
 }
 
 export async function rendered(value: Json, format: OutputFormat, order: Order): Promise<string> {
-  if (format === "json") {
-    const { jsonOutput, sortedMembers } = await import("./json.ts");
-    return jsonOutput(order === "sorted" ? sortedMembers(value) : value);
-  }
+  if (format === "json") return jsonOutput(order === "sorted" ? sortedMembers(value) : value);
   if (format === "yaml") return (await import("./yaml.ts")).yamlOutput(value);
   if (format === "raw") throw new CliError("This command does not support the -format=raw option.");
   throw new CliError(`Could not parse output: cannot use the ${format} formatter for this type`);

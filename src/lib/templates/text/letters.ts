@@ -1,11 +1,7 @@
 // Letters and their cases by Unicode's simple mappings, one character for one, as in Go's `unicode`.
+// Expressions with Unicode classes are inside functions, since creating them would delay every agent's start.
 import { fromBytes, mapRunes, toBytes } from "./byte-text.ts";
 
-const PRINTABLE = /^[ \p{L}\p{M}\p{N}\p{P}\p{S}]$/u;
-const LETTER = /^\p{L}$/u;
-const DIGIT = /^\p{Nd}$/u;
-const WORD = /^[\p{L}\p{M}\p{N}\p{Pc}\p{Cf}]$/u;
-const CASED = /^[\p{Lowercase}\p{Uppercase}\p{Lt}]$/u;
 /** Characters within a word: MidLetter, MidNumLet and Single_Quote of UAX #29. */
 const WITHIN_WORDS =
   /^['.:\u00b7\u0387\u055f\u05f4\u2018\u2019\u2024\u2027\ufe13\ufe52\ufe55\uff07\uff0e\uff1a]$/;
@@ -26,9 +22,11 @@ const OUTER_SPACES = new RegExp(`^[${SPACES}]+|(?<![${SPACES}])[${SPACES}]+$`, "
 const SPACE = new RegExp(`^[${SPACES}]$`);
 
 export const isPrintable = (code: number): boolean =>
-  code < 0x7f ? code >= 0x20 : PRINTABLE.test(String.fromCodePoint(code));
-export const isLetter = (code: number): boolean => LETTER.test(String.fromCodePoint(code));
-export const isDigit = (code: number): boolean => DIGIT.test(String.fromCodePoint(code));
+  code < 0x7f ? code >= 0x20 : /^[ \p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(String.fromCodePoint(code));
+export const isLetter = (code: number): boolean =>
+  (code < 0x80 ? /^[A-Za-z]$/ : /^\p{L}$/u).test(String.fromCodePoint(code));
+export const isDigit = (code: number): boolean =>
+  (code < 0x80 ? /^\d$/ : /^\p{Nd}$/u).test(String.fromCodePoint(code));
 export const isSpace = (character: string): boolean => SPACE.test(character);
 
 export function upperCase(character: string): string {
@@ -61,9 +59,10 @@ export function titleOfWords(bytes: string): string {
     const isSign = WITHIN_WORDS.test(character);
     if (wasSign && isSign) isWithinWord = false;
     wasSign = isSign;
-    if (isSign || (WORD.test(character) && !CASED.test(character))) return character;
+    const isCased = /^[\p{Lowercase}\p{Uppercase}\p{Lt}]$/u.test(character);
+    if (isSign || (/^[\p{L}\p{M}\p{N}\p{Pc}\p{Cf}]$/u.test(character) && !isCased)) return character;
     const beginsWord = !isWithinWord;
-    isWithinWord = CASED.test(character);
+    isWithinWord = isCased;
     return beginsWord && isWithinWord ? titleOfLetter(character) : character;
   });
 }

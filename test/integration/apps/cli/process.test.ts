@@ -90,6 +90,18 @@ test("a client command loads its own family of commands, and neither packages no
   }
 });
 
+test("an everyday command loads few files of the bundle", async (t) => {
+  const vault = await aServer(t);
+  // Node then names each file that it compiles.
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t", NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
+  for (const line of ["status", "read secret/app", "kv list secret"]) {
+    const { code, stderr } = await outcomeOf(start(launcher, line.split(" "), environment));
+    const files = new Set(stderr.match(/\/\.cache\/program\/\S+\.js\b/g));
+    assert.equal(code, 0, line);
+    assert.ok(files.size > 0 && files.size <= 10, `${line}: ${files.size} files`);
+  }
+});
+
 /** Runs the sources, not the bundle, whose files say nothing about what is in them. */
 async function filesLoadedBy(
   t: TestContext,

@@ -19,10 +19,11 @@ const PATTERNS: readonly (readonly [WordType, string])[] = [
   ["number", "\\p{N}+"],
   ["other", `(?:(?![${SPACES}_-]|\\p{Lu}|${LETTER}|\\p{N}|\\p{P}).)+`],
 ];
-const WORD = new RegExp(PATTERNS.map(([, pattern]) => `(${pattern})`).join("|"), "gsu");
+/** Not compiled here: its Unicode classes would delay the start of every agent. */
+const WORD = PATTERNS.map(([, pattern]) => `(${pattern})`).join("|");
 
 function wordsOf(text: string): Word[] {
-  return Array.from(text.matchAll(WORD), ([word, ...groups]) => ({
+  return Array.from(text.matchAll(new RegExp(WORD, "gsu")), ([word, ...groups]) => ({
     type: PATTERNS[groups.findIndex((group) => group !== undefined)]?.[0] ?? "other",
     text: word,
   }));
