@@ -191,14 +191,16 @@ async function fillVersion2(mount: ImportedMount<ServerRules>): Promise<void> {
   const settings = (await data.hasChanged(`${root}config`)) ? data.bytes(`${root}config`) : undefined;
   if (settings) await writeSettings(mount, new Message(settings));
   const mountLimit = new Message(data.bytes(`${root}config`) ?? EMPTY_BYTES).number(1);
+  // A new limit of the mount also concerns the secrets that have not changed.
+  if (settings && mountLimit > 0 && mount.serverRules.prefersSecretLimit)
+    for await (const metadata of unchangedBelow(data, `${root}metadata/`))
+      stopAtLowerLimit(mount, metadata, mountLimit);
   const salt = utf8Text(data.bytes(`${root}salt`) ?? EMPTY_BYTES);
   for await (const { value: stored, isGone } of data.changes(`${root}metadata/`)) {
     const metadata = new Message(stored);
     const path = metadata.text(1);
     if (!isGone && !mount.canName(path)) continue;
-    const limit = isGone ? 0 : metadata.number(7);
-    if (limit > 0 && limit < mountLimit && mount.serverRules.prefersSecretLimit)
-      mount.stop(`metadata/${path}`, "Coffer keeps the larger of its max_versions and the mount's");
+    if (!isGone) stopAtLowerLimit(mount, metadata, mountLimit);
     const readVersion = (version: number): Uint8Array | undefined => {
       const hash = encodeHex(sha256(`${salt}${path}|${version}`));
       const value = data.bytes(`${root}versions/${hash.slice(0, 3)}/${hash.slice(3)}`);
@@ -213,6 +215,17 @@ async function fillVersion2(mount: ImportedMount<ServerRules>): Promise<void> {
     if (isGone) mount.removed("secrets");
     else mount.imported("secrets");
   }
+}
+
+async function* unchangedBelow(data: ImportedMount["data"], prefix: string): AsyncGenerator<Message> {
+  for await (const name of data.names(prefix))
+    if (!(await data.hasChanged(prefix + name))) yield new Message(data.bytes(prefix + name) ?? EMPTY_BYTES);
+}
+
+function stopAtLowerLimit(mount: ImportedMount<ServerRules>, metadata: Message, mountLimit: number): void {
+  const limit = metadata.number(7);
+  if (limit > 0 && limit < mountLimit && mount.serverRules.prefersSecretLimit)
+    mount.stop(`metadata/${metadata.text(1)}`, "Coffer keeps the larger of its max_versions and the mount's");
 }
 
 async function writeSettings(mount: ImportedMount, settings: Message): Promise<void> {

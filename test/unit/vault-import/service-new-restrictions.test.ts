@@ -6,6 +6,7 @@ import { bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
 const HOME = { Raw: 'path "homes/{{identity.entity.name}}/*" { capabilities = ["read"] }' };
+const KV_ROOT = "logical/made-logical-kv/id";
 const BAN = { limits: { deniesSlashes: true } };
 const NO_BAN = { limits: { deniesSlashes: false } };
 
@@ -33,11 +34,18 @@ function withVersionLimit(version: string) {
     upgradeOpenBao(vault, version);
     vault.mount("core/mounts", "kv", {}, "limited");
     vault.changeMount("core/mounts", "limited/", { options: { version: "2" }, backend_aware_uuid: "id" });
-    const secret = new BinaryWriter().tag(1, WireType.LengthDelimited).string("db");
-    const root = "logical/made-logical-kv/id";
-    vault.putBytes(`${root}/config`, new BinaryWriter().tag(1, WireType.Varint).uint32(5).finish());
-    vault.putBytes(`${root}/metadata/a`, secret.tag(7, WireType.Varint).uint32(2).finish());
+    limitMount(vault, 5);
+    limitSecret(vault, 2);
   };
+}
+
+function limitMount(vault: OldVault, versions: number): void {
+  vault.putBytes(`${KV_ROOT}/config`, new BinaryWriter().tag(1, WireType.Varint).uint32(versions).finish());
+}
+
+function limitSecret(vault: OldVault, versions: number): void {
+  const secret = new BinaryWriter().tag(1, WireType.LengthDelimited).string("db");
+  vault.putBytes(`${KV_ROOT}/metadata/a`, secret.tag(7, WireType.Varint).uint32(versions).finish());
 }
 
 function withHomes(vault: OldVault): void {
@@ -116,6 +124,32 @@ test("the plan of an import", async (t) => {
     const Raw = 'path "identity/entity/merge" { capabilities = ["update"] }';
     const plan = await planOf((vault) => vault.put("sys/policy/merger", { Raw }));
     assert.match(String(plan.warnings), /acl\/merger: in Coffer, identity\/entity\/merge needs sudo/);
+  });
+});
+
+test("a secret's max_versions from OpenBao 2.7.3", async (t) => {
+  await using server = await InProcessServer.start();
+  const vault = await OldVault.open();
+  withVersionLimit("2.7.3")(vault);
+  // The archive's own mount has a secret with a lower limit.
+  vault.changeMount("core/mounts", "secret/", { type: "other" });
+  limitMount(vault, 2);
+  await bringEntries(server, vault.entries);
+  const obstaclesSince = async () => {
+    const plan = await planEntries(server, vault.entries, { since: true });
+    if (plan.id) await server.root.send({ method: "DELETE", path: `/v1/sys/import/${plan.id}` });
+    return String(plan.obstacles);
+  };
+
+  await t.test("stops -since if only the mount's limit was raised", async () => {
+    limitMount(vault, 5);
+    assert.match(await obstaclesSince(), /metadata\/db .*max_versions/);
+  });
+
+  await t.test("stops -since if only the secret's limit was lowered", async () => {
+    limitMount(vault, 2);
+    limitSecret(vault, 1);
+    assert.match(await obstaclesSince(), /metadata\/db .*max_versions/);
   });
 });
 
