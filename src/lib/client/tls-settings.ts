@@ -178,7 +178,7 @@ function clientIdentity({ certificateFile, keyFile, certificateBytes, keyBytes }
   return { cert: readPem("client certificate", certificateFile), key: readPem("client key", keyFile) };
 }
 
-/** Synchronous, since node:fs/promises and its threads take longer to start than these small files to read. */
+/** Synchronous, since loading node:fs/promises takes longer than reading these small files. */
 function readPem(what: string, path: string): string {
   let bytes: Uint8Array;
   try {
