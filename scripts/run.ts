@@ -38,7 +38,6 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     sites: ["scripts/test/sim-sites.ts"],
     disks: ["scripts/test/sim-disks.ts"],
     clocks: ["scripts/test/sim-clocks.ts"],
-    stores: ["scripts/test/sim-stores.ts"],
     mutants: ["scripts/test/sim-mutants.ts"],
     "crash-matrix": ["scripts/test/crash-matrix.ts"],
   },

@@ -48,7 +48,6 @@ export function nightlyStages(): Stage[] {
     stage("sim-disks", "npm run sim -- disks --seeds 100"),
     stage("sim-clocks", "npm run sim -- clocks --seeds 300"),
     stage("sim-sites", "npm run sim -- sites --seeds 300"),
-    stage("sim-stores", "npm run sim -- stores --seeds 300"),
     stage("crash-matrix", "npm run sim -- crash-matrix --workloads 200"),
     stage("sim-mutants", "npm run sim -- mutants"),
     // Last, because they need an idle machine.

@@ -80,7 +80,6 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "unit/seals/{alicloudkms,awskms,azurekeyvault,gcpckms,kmip,pkcs11}/*-seal",
     "unit/storage/level/store-model",
     "unit/storage/log/{crash-matrix,log-bit-flips,log-thread}",
-    "unit/storage/shared-log/{going-back,shared-log}",
   ],
   [
     "features",

@@ -1,9 +1,7 @@
-// Nodes over one simulated store, in virtual time: the production classes from the leader's checks down to the lease.
-
+// The fixture of the shared log's unit tests: nodes over one simulated store, with a clock that the test advances.
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { utf8 } from "#lib/base/bytes.ts";
-import type { Logger } from "#lib/base/logger.ts";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
@@ -17,8 +15,9 @@ import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 import { SharedLog } from "#storage/shared-log/shared-log.ts";
-import { groupsThrough, type LeaseTimes, piecesThrough } from "#storage/shared-log/shared-store.ts";
+import type { LeaseTimes } from "#storage/shared-log/shared-store.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
 import { SimulatedStatePort, storeOf } from "#test/simulation/node/simulated-state-port.ts";
 import { SimulatedStateStore } from "#test/simulation/node/simulated-state-store.ts";
 import { SimulatedStore } from "./simulated-store.ts";
@@ -31,14 +30,8 @@ interface StoredState {
   readonly content: ReadonlyMap<string, Uint8Array>;
 }
 
-function loggerTo(say: (line: string) => void): Logger {
-  const at = (message: string): void => say(message);
-  const logger = { trace: at, debug: at, info: at, warn: at, error: at, named: () => logger };
-  return logger;
-}
-
 /** What a store had at some time. */
-export interface Backup {
+interface Backup {
   readonly records: ReadonlyMap<string, Uint8Array>;
   readonly state: StoredState | undefined;
 }
@@ -52,8 +45,6 @@ export class SimulatedCluster {
   wallOriginMs = 1e12;
   /** Nodes reach only the store. Set it before adding any. */
   hasNoClusterPort = false;
-  /** Gets what the nodes log. */
-  say: (line: string) => void = () => {};
   /** The newest whole state in the store. */
   state: StoredState | undefined;
   #events: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -77,15 +68,6 @@ export class SimulatedCluster {
     this.records.clear();
     for (const [key, value] of records) this.records.set(key, value);
     this.state = state;
-  }
-
-  /** The process of a node ends at once, and the next one begins with what the store has. */
-  async restart(node: SimulatedNode): Promise<SimulatedNode> {
-    node.end();
-    const at = this.nodes.indexOf(node);
-    const next = await SimulatedNode.make(this, at + 1);
-    this.nodes[at] = next;
-    return next;
   }
 
   later(ms: number, run: () => void): void {
@@ -140,8 +122,8 @@ export class SimulatedCluster {
   }
 
   /** The first node begins a cluster in a store that has none. */
-  async begin(clusterId = "cluster"): Promise<void> {
-    this.nodes[0]?.node.log.createCluster({ clusterId, lineageId: clusterId });
+  async begin(): Promise<void> {
+    this.nodes[0]?.node.log.createCluster({ clusterId: "cluster", lineageId: "cluster" });
     await this.until("the first node leads", () => this.leaders.length === 1);
   }
 
@@ -153,23 +135,6 @@ export class SimulatedCluster {
       content: new Map(state.entries()),
     };
     return index;
-  }
-
-  /** Stores the leader's state, and removes the log behind it. */
-  async compact(): Promise<boolean> {
-    const [leader] = this.leaders;
-    if (!leader?.node.log.entries.isGroupEnd(leader.node.machine.position)) return false;
-    const index = this.save(leader);
-    let mayRemove = false;
-    void leader.node.log.announceRemoval(index).then((isKnown) => {
-      mayRemove = isKnown;
-    });
-    // Without a response from the store, time must go on.
-    await this.pass(100);
-    if (!mayRemove) return false;
-    for (const range of [groupsThrough(index), piecesThrough(index)])
-      void leader.store.remove(range).catch(() => {});
-    return true;
   }
 
   nextId() {
@@ -233,7 +198,7 @@ export class SimulatedNode {
             },
             work: () => this.#due.push(() => {}),
             fail: (error) => this.failures.push(error),
-            logger: loggerTo((line) => cluster.say(`node ${id}: ${line}`)),
+            logger: recordingLogger(),
           },
           user,
         ),

@@ -24,7 +24,6 @@ export class SimulatedStore implements SharedStore {
   isTransactional = true;
   /** Added to every response. */
   slowMs = 0;
-  readonly counts = { lost: 0, late: 0, rejected: 0 };
 
   constructor(world: StoreWorld) {
     this.#world = world;
@@ -82,11 +81,9 @@ export class SimulatedStore implements SharedStore {
     return new Promise((resolve, reject) => {
       const fail = (): void => reject(new Error("the connection was lost"));
       if (this.isCutOff) {
-        this.counts.rejected++;
         later(random.between(1, 30), fail);
       } else if (random.chance(this.faults)) {
         const isLate = random.chance(0.5);
-        this.counts[isLate ? "late" : "lost"]++;
         later(isLate ? random.between(TIMEOUT_MS, 6000) : 1, () => void operation());
         later(random.between(2, TIMEOUT_MS), fail);
       } else later(random.between(1, 4), () => later(this.slowMs, () => resolve(operation())));

@@ -8,7 +8,7 @@ import { bringUp, enterKeys, SERVES, untilAllVote } from "./operator.ts";
 import { checkRegisters } from "./stories/data.ts";
 import { FAULTS } from "./stories/faults.ts";
 import { enterShares, LEADER_CHANGES, moveLeadershipTo, pauseWork, stepDown } from "./stories/operations.ts";
-import { READ } from "./stories/steps.ts";
+import { READ, recording, use, WRITE, watch } from "./stories/steps.ts";
 
 const SNAPSHOT = "sys/storage/raft/snapshot";
 const FINISHES = "background work finishes";
@@ -22,6 +22,10 @@ export async function checkHealedCluster(actor: Actor): Promise<void> {
   if ((await actor.send({ ...put("sys/seal"), token }, cluster.leader(random))).outcome === "succeeded")
     throw new Violation("forbidden requests fail", "any token seals the leader");
   await checkResumption(actor);
+  if (cluster.backend) {
+    await stallLeader(actor);
+    await loseLastEntry(actor, cluster.backend.records);
+  }
   await checkKeys(actor);
   await checkData(actor);
   await actor.onAllNodes((node) => actor.must(get("sys/conditions"), node));
@@ -93,6 +97,35 @@ async function checkResumption(actor: Actor): Promise<void> {
     await actor.cluster.troubles.during(interruption);
     await checkBackgroundWork(actor);
   }
+}
+
+/** Its request threads keep running, so only the end of its lease stops their reads. */
+async function stallLeader(actor: Actor): Promise<void> {
+  const { cluster, random } = actor;
+  await actor.must(READ);
+  const [stalled, secret] = [cluster.leader(random), watch(actor, get("kv1/stalled"))];
+  actor.note(`stalls the consensus thread of ${stalled.name}`);
+  stalled.process?.threads.find(({ name }) => name === "consensus-thread")?.stall(4000);
+  await actor.pause(3000);
+  const next = cluster.others(stalled).find(({ leads }) => leads);
+  await recording(actor, [[secret, true]], () => actor.send(put("kv1/stalled", { a: "1" }), next))();
+  await use(actor, secret, secret.call, stalled);
+}
+
+/**
+ * The lease stays intact and the standbys have read the entry, so only the next write can notice the loss. It
+ * must repair the backend, because all nodes restart next.
+ */
+async function loseLastEntry(actor: Actor, records: Map<string, Uint8Array>): Promise<void> {
+  const secret = watch(actor, get("kv1/last"));
+  await actor.untilAnswered(
+    recording(actor, [[secret, true]], () => actor.send(put("kv1/last", { a: "1" }))),
+  );
+  await actor.onAllNodes((node) => actor.must(get("kv1/last"), node));
+  const entries = [...records.keys()].filter((key) => key.startsWith("log/"));
+  actor.note("deletes the last entry from the backend");
+  records.delete(entries.sort().at(-1) ?? "");
+  await actor.must(WRITE);
 }
 
 /** @returns whether the keys generate a root token */

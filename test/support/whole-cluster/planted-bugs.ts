@@ -345,6 +345,16 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
     ),
   ),
   bug(
+    "rollback unnoticed",
+    "a leader appends to a backend that has lost its last entries",
+    patch("storage/shared-log/confirmed-writes", "create(key, value, after)", "create(key, value)"),
+  ),
+  bug(
+    "lease never ends",
+    "a leader that has lost the backend's lease serves reads",
+    patch("apps/server/links/proposal-channel", "systemClock.monotonicMs() < leaseEndMs", "true"),
+  ),
+  bug(
     "use consumed twice",
     "the next leader charges a resent request again",
     patch(FORWARDING, "{ ...request, consumedUse: interruption.use }", "request"),

@@ -1,6 +1,7 @@
 // Stores that have lost what they had: a backup was restored, a late replica took over, a row was deleted.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { LEASE_KEY } from "#storage/shared-log/shared-store.ts";
 import { SimulatedCluster, type SimulatedNode } from "#test/shared-store/simulated-cluster.ts";
 
 const keysOf = ({ state }: SimulatedNode): string[] =>
@@ -92,6 +93,35 @@ test("a standby has what the store has lost with its leader", async () => {
   const after = await written(cluster, "after");
   assert.equal(after.length, 5);
   await requireStored(cluster, [...before, ...lost, ...after]);
+});
+
+test("a node that finds entries missing yields to the standby that has read them", async () => {
+  const cluster = await SimulatedCluster.of(3, 9);
+  await cluster.join();
+  const [leader, behind, ahead] = cluster.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
+  await cluster.pass(500);
+  behind.isPaused = true;
+  const backup = cluster.backup();
+  const lost = await written(cluster, "lost");
+  await cluster.until("the standby has read them", () => keysOf(ahead).includes("lost-4"));
+  leader.end();
+  cluster.restore(backup);
+  // Only the node that is behind tries to get the lease.
+  ahead.node.log.setRequestsStalled(true);
+  behind.isPaused = false;
+  await cluster.until("it gets them", () => keysOf(behind).length > 0);
+  assert.deepEqual([keysOf(behind), ahead.failures], [lost, []]);
+});
+
+test("a standby that sees an earlier lease stores its state before it leads", async () => {
+  const cluster = await SimulatedCluster.of(2, 9);
+  const [leader, standby] = cluster.nodes as [SimulatedNode, SimulatedNode];
+  const earlier = cluster.records.get(LEASE_KEY) ?? assert.fail("no lease");
+  await cluster.pass(3000);
+  leader.end();
+  cluster.records.set(LEASE_KEY, earlier);
+  await cluster.until("it leads", () => standby.node.proposals.isOpen);
+  assert.ok(cluster.state);
 });
 
 test("a node that has entries behind those that another one had, when the store lost them, ends", async () => {

@@ -45,6 +45,14 @@ test("a group that lacks a piece is skipped only if no member has it", async () 
   }
 });
 
+test("no group is written after a lost one, even in pieces", async () => {
+  for (const bytes of [1, 1500]) {
+    const { log, records } = new LogParts();
+    assert.equal(await log.write(bulk(2, 5, 1, bytes), bulk(1, 5, 1, 1)), false);
+    assert.deepEqual([log.isIncomplete, records.size], [true, 0]);
+  }
+});
+
 test("compaction removes groups and their pieces exactly through its index", async () => {
   const { log, store, records } = await withGroups(3, 1500);
   for (const range of [groupsThrough(2), piecesThrough(2)]) await store.remove(range);
