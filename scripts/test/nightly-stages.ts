@@ -12,7 +12,7 @@ export function nightlyStages(): Stage[] {
   const stage = (name: string, command: string, missing?: string): Stage => ({ name, command, missing });
   return [
     stage("files", "npm test -- --nightly"),
-    stage("external-data", "npm test -- core/traces core/purity injector/charts recorded-reviews", noData),
+    stage("external-data", "npm test -- core/traces injector/charts recorded-reviews", noData),
     stage("upgrade", ".ci/run upgrade"),
     stage("kubernetes", "npm test -- --kubernetes", noCluster),
     stage("kubernetes-overview", "npm test -- --kubernetes --overview", noCluster),

@@ -76,7 +76,6 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "unit/cluster/membership/network/{bad-frames,peer-network,without-dns}",
     "unit/integrations/pkcs11/token-{module,operations}",
     "unit/physical/{dynamodb-store,key-value-stores,mysql-store,object-stores,postgresql-store,s3-roles,store-faults}",
-    "unit/raft/core/{chaos,determinism}",
     "unit/seals/{alicloudkms,awskms,azurekeyvault,gcpckms,kmip,pkcs11}/*-seal",
     "unit/storage/level/store-model",
     "unit/storage/log/{crash-matrix,log-bit-flips,log-thread}",

@@ -43,7 +43,6 @@ export const CORE_FOLDERS: Readonly<Record<string, readonly string[]>> = {
 
 /** Each of these would use up a mutant's budget of CPU time. */
 export const SLOW_TESTS = [
-  ...["chaos", "determinism"].map((name) => `unit/raft/core/${name}.test`),
   ...["level/store-model", "log/crash-matrix", "log/log-bit-flips"].map(
     (name) => `unit/storage/${name}.test`,
   ),

@@ -220,3 +220,26 @@ test("of the changes in a forwarded batch, only the first valid one enters the l
     [EMPTY_BYTES, adding(4), EMPTY_BYTES],
   );
 });
+
+test("a smaller quorum commits what it has already stored", () => {
+  const leader = anEstablishedLeader({ voters: [1, 2] });
+  leader.raft.proposeConfChange(change({ action: "remove", nodeId: 2 }));
+  leader.propose("a");
+  leader.settle();
+  leader.raft.step(accepted(2, 1, 1, 2));
+  leader.settle();
+  assert.deepEqual(leader.appliedTexts, ["a"]);
+});
+
+test("the order in which storage lists the members changes no message", () => {
+  const [sorted, shuffled] = [
+    [1, 2, 3],
+    [3, 1, 2],
+  ].map((voters) => {
+    const cluster = new RaftCluster({ voters });
+    cluster.elect(1).propose("a");
+    cluster.settle();
+    return cluster.delivered;
+  });
+  assert.deepEqual(shuffled, sorted);
+});

@@ -21,6 +21,15 @@ describe("leadership transfer", () => {
     assert.ok(ofKind(cluster.delivered, "vote").every(({ transfer }) => transfer));
   });
 
+  test("is forwarded by a follower that knows the leader", () => {
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
+    assert.equal(cluster.node(2).raft.transferLeader(3), "refused");
+    cluster.elect(1);
+    cluster.node(2).raft.step({ kind: "transfer-leader", from: 3, to: 2, term: 1, transferee: 3 });
+    cluster.settle();
+    assert.deepEqual(cluster.leaders, [3]);
+  });
+
   test("brings the target up to date first", () => {
     const cluster = new RaftCluster({ voters: [1, 2, 3] });
     const leader = cluster.elect(1);
