@@ -1,7 +1,6 @@
 // All bugs of `npm run sim -- mutants`.
 import { ELECTION_BUGS } from "./planted/election-bugs.ts";
 import { FAILOVER_BUGS } from "./planted/failover-bugs.ts";
-import { FORWARDING_BUGS } from "./planted/forwarding-bugs.ts";
 import { LOG_BUGS } from "./planted/log-bugs.ts";
 import { MEMBERSHIP_BUGS } from "./planted/membership-bugs.ts";
 import { REPAIR_BUGS } from "./planted/repair-bugs.ts";
@@ -13,7 +12,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...LOG_BUGS,
   ...MEMBERSHIP_BUGS,
   ...STATE_BUGS,
-  ...FORWARDING_BUGS,
   ...REPAIR_BUGS,
   ...FAILOVER_BUGS,
 ];

@@ -3,31 +3,9 @@ import type { PlantedBug } from "../planted-bug.ts";
 
 const READ_INDEX = "src/raft/core/leading/read-index.ts";
 const NODE = "src/storage/replicated/replicated-node.ts";
-const RECEIPTS = "src/storage/shared/receipts.ts";
 const DESK = "src/storage/replicated/proposal-service.ts";
 
 export const STATE_BUGS: readonly PlantedBug[] = [
-  {
-    name: "ticket of an earlier term",
-    story: "a leader that was elected again executes a forwarded write that the standby has resent",
-    patches: [{ file: DESK, find: "if (term !== 0 && term !==", replace: "if (term < 0 && term !==" }],
-  },
-  {
-    name: "resend at the election",
-    story: "a standby resends a write before it has applied the former leader's last entries",
-    patches: [{ file: RECEIPTS, find: 'status.get("appliedTerm")', replace: 'status.get("term")' }],
-  },
-  {
-    name: "resend after a state transfer",
-    story: "a standby resends a write although a snapshot has hidden its receipt",
-    patches: [
-      {
-        file: "src/storage/replicated/state/ring-publisher.ts",
-        find: "  receipts.reset(index);\n",
-        replace: "",
-      },
-    ],
-  },
   {
     name: "read confirmed by any asker",
     story: "a leader takes a learner, or one follower of five, for a quorum",

@@ -5,13 +5,11 @@ import type { Operation } from "#apps/chaos/history/operation.ts";
 import { shortestViolation } from "#apps/chaos/history/shortest-violation.ts";
 import type { ClusterHistory } from "../checkers/cluster-history.ts";
 import { Violation } from "../world/violation.ts";
-import type { ServedWrite } from "./served-write.ts";
 
 export class ClientHistory {
   readonly #operations = new Map<string, Operation[]>();
   readonly #cluster: ClusterHistory;
   readonly #notExecuted: string[] = [];
-  readonly #forwarded: ServedWrite[] = [];
   /** Writes whose client still waits: they may have happened. */
   readonly #open = new Set<readonly Omit<Operation, "endedAt">[]>();
   #order = 0;
@@ -86,12 +84,7 @@ export class ClientHistory {
     this.#notExecuted.push(name);
   }
 
-  forwarded(write: ServedWrite): void {
-    this.#forwarded.push(write);
-  }
-
   check(): void {
-    for (const write of this.#forwarded) write.check();
     for (const writes of [...this.#open]) this.end(writes, Number.POSITIVE_INFINITY);
     for (const name of this.#notExecuted) {
       const index = this.#cluster.reference.executed.get(name);

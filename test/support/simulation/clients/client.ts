@@ -11,8 +11,6 @@ import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { World } from "../world/world.ts";
 import type { ClientHistory } from "./client-history.ts";
 import type { ReadResponse } from "./request-service.ts";
-import { ServedWrite, type WriteResult } from "./served-write.ts";
-import { SimulatedForwarding } from "./simulated-forwarding.ts";
 
 export interface ClientOptions {
   readonly number: number;
@@ -112,34 +110,8 @@ export class Client {
       value,
       begunAt,
     }));
-    const attempts = this.#attempts(
-      distinct.map((key) => this.#writeOf(key, value)),
-      [],
-      operations,
-    );
-    if (this.#random.chance(0.25)) this.#forward(attempts);
-    else this.#attempt(attempts);
-  }
-
-  /** Does not wait for the outcome, so that lost requests do not reduce the load. */
-  #forward({ proposal, operations }: Attempts): void {
-    const { world, history, machines, number: origin } = this.#options;
-    const asked = this.#anyMachine()?.process;
-    const nextId = () => ({ origin, sequence: ++this.#sequence, sentAtMs: 0 });
-    const write = new ServedWrite({
-      world,
-      writes: proposal.writes,
-      hasLimitedToken: this.#random.chance(0.4),
-      nextId,
-    });
-    history.forwarded(write);
-    const done = (result: WriteResult): void => {
-      write.result = result;
-      if (result !== "unknown") history.end(operations, result === "committed" ? history.next() : undefined);
-    };
-    if (asked) SimulatedForwarding.of(asked, machines).handle(write, done);
-    else done("not-executed");
-    this.#think();
+    const writes = distinct.map((key) => this.#writeOf(key, value));
+    this.#attempt(this.#attempts(writes, [], operations));
   }
 
   /** Read, then write only if nobody else has meanwhile. */

@@ -33,8 +33,6 @@ const RING_BYTES = 8 + 64 * 1024;
 export class SimulatedProcess {
   readonly machine: SimulatedMachine;
   readonly threads: ProcessThreads;
-  /** Small enough to overflow. */
-  readonly receiptMemory = new SharedArrayBuffer(1024);
   readonly requestService = new RequestService(this);
   readonly status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
   readonly #random: SeededRandom;
@@ -175,14 +173,6 @@ export class SimulatedProcess {
     });
   }
 
-  /** Runs `run` on the request thread, and the promise callbacks that it causes before the next event. */
-  resumeRequest(ms: number, run: () => void): void {
-    this.threads.later("request", ms, () => {
-      run();
-      return settled();
-    });
-  }
-
   #makeRepair(): StateRepair {
     return new StateRepair({
       ...repairPorts(this),
@@ -232,7 +222,7 @@ export class SimulatedProcess {
       status: this.status,
       changes: new ChangeRingWriter(new SharedArrayBuffer(RING_BYTES)),
       events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
-      receipts: new EventRingWriter(this.receiptMemory),
+      receipts: new EventRingWriter(new SharedArrayBuffer(1024)),
       limits: { ...limits, core: { ...limits.core, leadsFrom } },
       start,
       onRole: ({ role, term, leader, reason }) =>

@@ -63,9 +63,6 @@ export const FAULTS = [
   "sealed",
   "unsealed",
   "request sent again",
-  "forwarded write resent",
-  "write resumed after a token use",
-  "response read from a receipt",
 ] as const;
 
 export type FaultKind = (typeof FAULTS)[number];

@@ -45,10 +45,13 @@ test("a replayed restore invalidates the event cursors from before it", async ()
   assert.equal((await published(2)).events, undefined);
 });
 
-test("a replaced state clears the applied term, which declares forwarded writes not committed", () => {
+test("after a state transfer, a missing receipt does not declare a forwarded write not committed", () => {
   const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
-  const aRing = () => new EventRingWriter(new SharedArrayBuffer(1024));
+  const [events, receipts] = [new SharedArrayBuffer(1024), new SharedArrayBuffer(1024)];
   status.set("appliedTerm", 9);
-  resetRings({ id: 7, status, events: aRing(), receipts: aRing() }, 1);
-  assert.equal(status.get("appliedTerm"), 0);
+  resetRings(
+    { id: 7, status, events: new EventRingWriter(events), receipts: new EventRingWriter(receipts) },
+    5,
+  );
+  assert.deepEqual([status.get("appliedTerm"), new EventRingReader(receipts).holds(0)], [0, false]);
 });
