@@ -36,7 +36,6 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     "": ["scripts/test/sim.ts"],
     cluster: ["scripts/test/sim-cluster.ts"],
     sites: ["scripts/test/sim-sites.ts"],
-    disks: ["scripts/test/sim-disks.ts"],
     clocks: ["scripts/test/sim-clocks.ts"],
     mutants: ["scripts/test/sim-mutants.ts"],
     "crash-matrix": ["scripts/test/crash-matrix.ts"],

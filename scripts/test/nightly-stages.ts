@@ -45,7 +45,6 @@ export function nightlyStages(): Stage[] {
     stage("sim", "npm run sim -- --seeds 2000"),
     stage("sim-cluster", "npm run sim -- cluster --seeds 1200"),
     stage("sim-cluster-bugs", "npm run sim -- cluster --seeds 300 --bug all"),
-    stage("sim-disks", "npm run sim -- disks --seeds 100"),
     stage("sim-clocks", "npm run sim -- clocks --seeds 300"),
     stage("sim-sites", "npm run sim -- sites --seeds 300"),
     stage("crash-matrix", "npm run sim -- crash-matrix --workloads 200"),

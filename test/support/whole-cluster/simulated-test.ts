@@ -1,8 +1,8 @@
-// Runs a test of a cluster (../cluster/cluster-test.ts) in the simulation.
+// Runs one story, or a test of a cluster (../cluster/cluster-test.ts), alone in the simulation.
 import type { ClusterTest, ClusterUnderTest } from "#test/cluster/cluster-test.ts";
 import { HttpResponse } from "#test/http-client/http-response.ts";
 import { firstSeed } from "#test/seeds.ts";
-import type { Actor } from "./actor.ts";
+import type { Actor, Story } from "./actor.ts";
 import type { Node } from "./node.ts";
 import { bringUp, SERVES, untilAllVote } from "./operator.ts";
 import { Program } from "./platform/program.ts";
@@ -15,12 +15,16 @@ const SHOWN_LINES = 60;
 let program: Promise<Program> | undefined;
 
 /** @throws Error with the end of the trace */
-export async function simulateTest(run: ClusterTest): Promise<void> {
+export async function simulateStory(check: Story): Promise<void> {
   program ??= Program.build();
-  const prepare = async () => ({ play: async () => {}, check: (actor: Actor) => run(clusterOf(actor)) });
+  const prepare = async () => ({ play: async () => {}, check });
   const plan = { seed: firstSeed(), settings: SETTINGS, actions: [], prepare };
   const { violation, lines } = await simulate(await program, plan);
   if (violation) throw new Error([violation.message, ...lines.slice(-SHOWN_LINES)].join("\n"));
+}
+
+export function simulateTest(run: ClusterTest): Promise<void> {
+  return simulateStory((actor) => run(clusterOf(actor)));
 }
 
 function clusterOf(actor: Actor): ClusterUnderTest {

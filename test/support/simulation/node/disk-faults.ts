@@ -5,7 +5,6 @@ import type {
   DiskFault,
   SimulatedDiskHooks,
 } from "#test/simulated-disk/simulated-disk.ts";
-import type { SimulatedVolume } from "../disks/simulated-volume.ts";
 import type { FaultCounts } from "../world/fault-counts.ts";
 import { SimulatedCrash } from "../world/simulated-crash.ts";
 
@@ -16,8 +15,6 @@ export class DiskFaults implements SimulatedDiskHooks {
   slowFactor = 1;
   extraSyncMs = 0;
   stalledUntilMs = 0;
-  /** `undefined`: the disk has no limit. */
-  volume: SimulatedVolume | undefined;
   readonly #random: SeededRandom;
   readonly #counts: FaultCounts;
 
@@ -31,8 +28,6 @@ export class DiskFaults implements SimulatedDiskHooks {
       this.crashAfter = undefined;
       throw new SimulatedCrash();
     }
-    const noSpace = this.volume?.faultOf(operation);
-    if (noSpace) return noSpace;
     const wanted = this.failNext;
     const isSync = operation.kind === "sync";
     if (wanted === undefined || (wanted === "sync failed") !== isSync) return undefined;

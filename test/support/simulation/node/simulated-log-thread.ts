@@ -2,7 +2,7 @@
 // while one group is written, what arrives waits for the next.
 import type { MessagePort } from "node:worker_threads";
 import type { LogLimits } from "#storage/log/log-limits.ts";
-import { type LogSpace, SegmentedLog } from "#storage/log/segmented-log.ts";
+import { SegmentedLog } from "#storage/log/segmented-log.ts";
 import { LogThreadLink } from "#storage/log/thread/log-thread-link.ts";
 import type {
   DurableWrite,
@@ -17,7 +17,6 @@ export interface SimulatedLogThreadOptions {
   readonly directory: string;
   readonly limits: LogLimits;
   readonly whenAbsent: "create" | "refuse";
-  readonly space: LogSpace | undefined;
   readonly syncMs: () => number;
   /** On the log thread, after so much time, if the process still lives. */
   readonly later: (delayMs: number, run: () => void) => void;
@@ -46,8 +45,8 @@ export class SimulatedLogThread {
   /** @throws LogDamageError, LogFailure, SimulatedCrash */
   constructor(options: SimulatedLogThreadOptions) {
     this.#options = options;
-    const { disk, directory, limits, whenAbsent, space } = options;
-    this.log = SegmentedLog.open({ disk, directory, limits, whenAbsent, ...(space && { space }) });
+    const { disk, directory, limits, whenAbsent } = options;
+    this.log = SegmentedLog.open({ disk, directory, limits, whenAbsent });
     this.#startFailure.promise.catch(() => {});
   }
 

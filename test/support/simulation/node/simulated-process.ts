@@ -282,7 +282,6 @@ export class SimulatedProcess {
       replace: (store) => {
         machine.store = store;
       },
-      volume: machine.diskFaults.volume,
       random: this.#random,
       slowFactor: () => machine.diskFaults.slowFactor,
       later: (ms, run) =>

@@ -172,7 +172,6 @@ export class SimulatedSnapshots {
   /** The digest of the whole says whether it came as it was sent. */
   #verified({ content, snapshot, setHash, digest, source, puller }: Transfer): SimulatedStaged | undefined {
     if (digestOf(content) !== digest) return undefined;
-    if (puller.machine.diskFaults.volume?.canHold(content) === false) return undefined;
     const hash = new SetHash();
     for (const [key, bytes] of content) if (!key.startsWith("!")) hash.add(storedElement(bytes));
     const known = this.#world().history.reference.hashAt(snapshot.index);

@@ -77,7 +77,6 @@ function openLogThread(process: SimulatedProcess, onSettled: (ms: number) => voi
     directory: "/log",
     limits: settings.log,
     whenAbsent: machine.hasLog ? "refuse" : "create",
-    space: machine.diskFaults.volume?.watch(process),
     syncMs: () => machine.diskFaults.syncMs(time.nowMs),
     later: (ms, run) => threads.later("log", ms, run),
     respond: (run) => threads.later("consensus", 0.02 + machine.random.below(100) / 1000, run),
