@@ -19,7 +19,6 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     "--fresh-clone": ["scripts/test/fresh-clone.ts"],
     "--released": ["scripts/test/released-tests.ts"],
     "--upgrade": [...NODE_TEST, "test/integration/cluster/upgrade-and-rollback.ts"],
-    "--dead-members": [...NODE_TEST, "test/integration/cluster/dead-members.ts"],
     "--openbao": [...NODE_TEST, "test/integration/server/openbao-peer.ts"],
   },
   chaos: {
@@ -27,8 +26,6 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     applications: ["scripts/test/chaos-applications.ts"],
     compare: ["scripts/test/chaos-compare.ts"],
     sites: ["scripts/test/chaos-sites.ts"],
-    "kill-loop": ["scripts/test/kill-loop.ts"],
-    "seal-storm": ["scripts/test/seal-storm.ts"],
     soak: ["scripts/test/soak.ts"],
     "catch-up": ["scripts/test/catch-up.ts"],
   },

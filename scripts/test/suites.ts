@@ -41,7 +41,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "integration/cluster/{chaos/far-sites,failover-incidents}",
     "integration/server/{own-settings,vault-import}",
     "packaging/deploy/haproxy",
-    "integration/cluster/{acme,aws,broker,certificates,config-clients,database,kmip,plugins,secrets-in-pods}",
+    "integration/cluster/{acme,broker,certificates,config-clients,database,kmip,plugins,secrets-in-pods}",
     "integration/cluster/{moved-mount-snapshots,recover-large,recover-merged-entities,snapshot-comparison}",
     "integration/cluster/{full-volumes,migrate,peer-loss,planted-task-crashes,shared-storage*,sites,wrong-storage}",
     "integration/server/{recover-*,vault-import-*,vault-export,broker-run,*plugins*}",

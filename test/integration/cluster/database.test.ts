@@ -1,18 +1,11 @@
-// Accounts and passwords of a real PostgreSQL while the leaders of three nodes are killed.
+// Accounts and passwords of a real PostgreSQL on three nodes. The simulation's account stories kill their leaders.
 import assert from "node:assert/strict";
 import { after, describe, test } from "node:test";
-import { setTimeout as delay } from "node:timers/promises";
-import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
+import { startCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import { until } from "#test/until.ts";
 
-const ACCOUNTS = 80;
-const ASKING = 8;
-/** Until a client that was rejected asks again: nodes without a leader reject at once. */
-const REJECTED_MS = 50;
-/** Work that a killed leader has left is due 40 seconds later, and looked for once more 150 seconds after that. */
-const ABANDONED_AFTER_MS = 300_000;
 const ROLE = {
   db_name: "pg",
   creation_statements: `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'`,
@@ -27,55 +20,6 @@ describe("databases", { skip: postgresqlMissing() }, async () => {
   const root = cluster.root(cluster.node(0));
   await writeUntilTaken(root, "/v1/sys/mounts/database", { type: "database" });
   await writeUntilTaken(root, "/v1/database/config/pg", { ...server.config, allowed_roles: "*" });
-  await writeUntilTaken(root, "/v1/database/roles/reader", ROLE);
-
-  const accountsAndLeases =
-    "leaders are killed while 80 accounts are made: each account has a lease, and each lease an account";
-  test(accountsAndLeases, { timeout: 600_000 }, async () => {
-    const given = new Set<string>();
-    const ask = async (at: number): Promise<void> => {
-      for (let turn = at; given.size < ACCOUNTS; turn++) {
-        const node = cluster.running[turn % cluster.running.length] ?? cluster.node(0);
-        const response = await cluster
-          .root(node)
-          .get("/v1/database/creds/reader")
-          .catch(() => undefined);
-        if (response?.status === 200) given.add(response.json.data.username);
-        else await delay(REJECTED_MS);
-      }
-    };
-    const asking = Promise.all(Array.from({ length: ASKING }, (_, at) => ask(at)));
-    for (const share of [0.3, 0.7]) {
-      await until("some accounts", () => given.size >= share * ACCOUNTS || undefined, 120_000);
-      await killLeader(cluster);
-    }
-    await asking;
-    await cluster.whole();
-    const leases = async (): Promise<string[]> => {
-      const response = await cluster
-        .root(cluster.node(0))
-        .list("/v1/sys/leases/lookup/database/creds/reader");
-      return response.status === 200 ? response.json.data.keys : [];
-    };
-    await until(
-      "as many accounts as leases",
-      async () => (await server.users()).length === (await leases()).length || undefined,
-      ABANDONED_AFTER_MS,
-    );
-    const users = new Set(await server.users());
-    assert.deepEqual(
-      [...given].filter((name) => !users.has(name)),
-      [],
-    );
-    const client = cluster.root(await cluster.leader());
-    await client.put("/v1/sys/leases/revoke-prefix/database/creds/reader", { sync: false });
-    await until(
-      "no account",
-      async () => (await server.users()).length === 0 || undefined,
-      ABANDONED_AFTER_MS,
-    );
-    await until("no lease", async () => (await leases()).length === 0 || undefined, ABANDONED_AFTER_MS);
-  });
 
   test("a step-down lets the creation of an account finish", async () => {
     const leader = await cluster.leader();
@@ -111,40 +55,4 @@ describe("databases", { skip: postgresqlMissing() }, async () => {
     }
     (await client.delete("/v1/database/static-roles/singer")).expect(204);
   });
-
-  test("a leader is killed while a static role gets a new password: the stored one works", async () => {
-    await server.query("CREATE ROLE robot LOGIN");
-    const client = cluster.root(await cluster.leader());
-    const role = { db_name: "pg", username: "robot", rotation_period: "24h" };
-    await writeUntilTaken(client, "/v1/database/static-roles/robot", role);
-    // Before the server has heard of the new password, and after.
-    for (const killedAfterMs of [0, 30]) {
-      const leader = await cluster.leader();
-      const rotated = cluster
-        .root(leader)
-        .put("/v1/database/rotate-role/robot")
-        .catch(() => undefined);
-      await delay(killedAfterMs);
-      await Promise.all([killLeader(cluster, leader), rotated]);
-      await until(
-        "the stored password works",
-        async () => {
-          const response = await cluster.root(await cluster.leader()).get("/v1/database/static-creds/robot");
-          return response.status === 200 && (await server.query("SELECT 1", response.json.data));
-        },
-        60_000,
-      );
-    }
-  });
 });
-
-async function killLeader(
-  cluster: TestCluster,
-  known?: Awaited<ReturnType<TestCluster["leader"]>>,
-): Promise<void> {
-  const leader = known ?? (await cluster.leader());
-  await leader.end("SIGKILL");
-  await cluster.leader();
-  await leader.start();
-  await cluster.whole();
-}

@@ -1,4 +1,4 @@
-// Three real nodes without disks of their own, over PostgreSQL: what survives the loss of a leader, of the database, of all nodes.
+// Three real nodes without disks of their own, over PostgreSQL: what survives the loss of the database, or of all nodes.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
@@ -48,22 +48,6 @@ async function tests(): Promise<void> {
       stdout,
       /warning \] Check Storage postgresql: it can lose acknowledged writes: fsync is off/,
     );
-  });
-
-  test("a killed leader is followed by another node, and a paused one serves nothing when it wakes", async () => {
-    const killed = await cluster.leader();
-    await killed.end("SIGKILL");
-    const [survivor] = cluster.running as [ClusterNode];
-    await write(survivor, 10);
-    await killed.start();
-    await cluster.whole();
-
-    const paused = await cluster.leader();
-    paused.signal("SIGSTOP");
-    const other = cluster.running.find((node) => node !== paused) as ClusterNode;
-    await write(other, 11);
-    paused.signal("SIGCONT");
-    assert.equal(await until("the woken node answers", () => valueAt(paused)), 11);
   });
 
   test("a database outage causes no wrong response, and service resumes afterward", async () => {

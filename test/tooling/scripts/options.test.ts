@@ -17,8 +17,8 @@ test("--help says how a command is called", () => {
 
 test("a number that is none, an unknown option and an unknown name end a command in one line, before anything runs", () => {
   const wrong = [
-    ["scripts/test/kill-loop.ts", "--rounds=ten", /^--rounds takes a number from 0 on/],
-    ["scripts/test/seal-storm.ts", "--seal=10", /^Unknown option '--seal'/],
+    ["scripts/test/catch-up.ts", "--mib=ten", /^--mib takes a number from 0 on/],
+    ["scripts/test/catch-up.ts", "--mb=10", /^Unknown option '--mb'/],
     ["bench/beside.ts", "--only=kv2 reads", /^--only takes kv2 read, .*; there is no "kv2 reads"/],
   ] as const;
   for (const [file, word, says] of wrong) {
