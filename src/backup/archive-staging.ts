@@ -1,9 +1,11 @@
-// Replicates an archive's state through the log, in pieces that are not read until the switch. A new restore
-// supersedes an earlier one, whose remaining pieces are rejected.
+// Replicates an archive's state through the log, in pieces from which each node builds its next state. A new
+// restore supersedes an earlier one, whose remaining pieces are rejected.
 
+import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { SEAL_CONFIG_KEY } from "#core/state/seal-keys.ts";
 import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { Clock } from "#lib/base/clock.ts";
+import { KNOWS_RESTORE_PLANS } from "#lib/base/feature-levels.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { freeDeadBuffers } from "#lib/process/garbage-collector.ts";
@@ -11,6 +13,7 @@ import type { Check } from "#storage/consensus.ts";
 import { accepts, type DiskSpaceLevel, diskSpaceOf } from "#storage/disk/disk-space.ts";
 import { isArchived } from "#storage/key-areas.ts";
 import type { Write } from "#storage/kv-store.ts";
+import { NEXT_STATE } from "#storage/shared/node-status.ts";
 import { clockOffsetOf, requireOwnMeta } from "#storage/snapshot/archive-format.ts";
 import { ContentReader } from "#storage/snapshot/content-reader.ts";
 import { type ArchiveVisitor, type ReadArchive, readArchive } from "#storage/snapshot/read-archive.ts";
@@ -19,7 +22,9 @@ import {
   MIGRATED_KEY,
   type OtherData,
   PAUSED_KEY,
+  PLAN_KEY,
   pieceKey,
+  planWrite,
   switchWrite,
 } from "#storage/snapshot/restore-progress.ts";
 import { withCurrentTime } from "#storage/snapshot/restored-time.ts";
@@ -27,8 +32,14 @@ import { ArchiveError } from "#storage/storage-errors.ts";
 import { proposeConfirmed } from "./propose-confirmed.ts";
 import { deleteClaim, deletePieces, lockClaim, type PieceNeeds } from "./staged-pieces.ts";
 
-type Needs = PieceNeeds & { readonly maxEntryBytes: number };
+type Needs = PieceNeeds & {
+  readonly maxEntryBytes: number;
+  readonly members: Pick<ClusterMembers, "allRead">;
+};
 
+/** More entries than a cluster commits during a restore. Otherwise, each node would build its state again. */
+const RESERVED_VERSIONS = 2 ** 28;
+const BUILD_CHECK_MS = 10;
 /** A few milliseconds of work for the consensus thread. With 1 MiB, heartbeats were half a second late. */
 const MAX_PIECE_BYTES = 256 * 1024;
 /** Overhead of an entry's key and numbers. */
@@ -41,6 +52,7 @@ const MAX_DISK_CHECKS = 30;
 
 export class ArchiveStaging {
   readonly #needs: Needs;
+  readonly #others: OtherData;
   readonly #epoch: number;
   readonly #pieceBytes: number;
   readonly #claim = encodeHex(secureRandom.bytes(8));
@@ -52,20 +64,23 @@ export class ArchiveStaging {
   readonly #pending = new Set<Promise<unknown>>();
   #failure: unknown;
 
-  private constructor(needs: Needs) {
+  private constructor(needs: Needs, others: OtherData) {
     this.#needs = needs;
+    this.#others = others;
     this.#epoch = needs.barrier.epoch;
     this.#pieceBytes = Math.min(MAX_PIECE_BYTES, needs.maxEntryBytes) - AROUND_PIECE_BYTES;
   }
 
   /** The caller must call `discard` unless `putInPlace` succeeds. @throws VaultError */
-  static async begin(needs: Needs): Promise<ArchiveStaging> {
-    const staging = new ArchiveStaging(needs);
+  static async begin(needs: Needs, others: OtherData): Promise<ArchiveStaging> {
+    const staging = new ArchiveStaging(needs, others);
     await staging.#requireWell();
     const value = utf8(staging.#claim);
     using lock = new DisposableStack();
     lock.use(await lockClaim(value));
-    staging.#claimVersion = await staging.#propose([{ key: CLAIM_KEY, value }]);
+    const version = needs.status.get("appliedIndex") + needs.status.get("versionOffset") + RESERVED_VERSIONS;
+    const plan = planWrite({ claim: staging.#claim, others, version });
+    staging.#claimVersion = await staging.#propose([{ key: CLAIM_KEY, value }, plan]);
     await deletePieces(needs, staging.#claimVersion);
     staging.#lock = lock.move();
     return staging;
@@ -82,28 +97,35 @@ export class ArchiveStaging {
     }
   }
 
-  /** Waits until all added parts are committed. @throws VaultError */
-  async flush(): Promise<void> {
+  /**
+   * Waits until the whole state is committed, and this node has built what it can before the switch.
+   * @returns whether the new state is already on this node's disk @throws VaultError
+   */
+  async flush(): Promise<boolean> {
+    const { status, pause } = this.#needs;
     if (this.#held > 0) await this.#send();
     await this.#awaitPending(0);
+    while (status.get("nextState") === NEXT_STATE.building && this.#hasRoom && this.#failure === undefined)
+      await pause(BUILD_CHECK_MS);
     await this.#requireWell();
+    return status.get("nextState") === NEXT_STATE.built;
   }
 
   /**
    * Switches the cluster to the staged data if the checks hold.
    * @param writes applied to the new state, in the same entry @throws VaultError
    */
-  async putInPlace(
-    others: OtherData,
-    checks: readonly Check[],
-    writes: readonly Write[] = [],
-  ): Promise<void> {
+  async putInPlace(checks: readonly Check[], writes: readonly Write[] = []): Promise<void> {
     await this.flush();
+    // A 0.7.0 member ignores the plan, and would give the records another version.
+    if (!this.#needs.members.allRead(KNOWS_RESTORE_PLANS))
+      await this.#propose([{ key: PLAN_KEY, value: undefined }]);
     // The switch drops these marks with the staged pieces, which would release a migration's hold or a pause.
     const marks = [MIGRATED_KEY, PAUSED_KEY].map((key) => ({ key, stored: this.#needs.store.get(key) }));
     const kept = marks.flatMap(({ key, stored }) => (stored ? [{ key, value: stored.value }] : []));
     const unchanged = marks.map(({ key, stored }) => ({ key, version: stored?.version ?? 0 }));
-    await this.#propose([switchWrite(this.#claim, others), ...kept, ...writes], [...checks, ...unchanged]);
+    const all = [switchWrite(this.#claim, this.#others), ...kept, ...writes];
+    await this.#propose(all, [...checks, ...unchanged]);
     this.#lock?.[Symbol.dispose]();
   }
 

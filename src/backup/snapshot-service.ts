@@ -1,6 +1,7 @@
 // Saves all data to an archive, and restores it from one.
 
 import { Readable } from "node:stream";
+import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import type { RestoreOptions, SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership/restore-ticket.ts";
@@ -31,7 +32,7 @@ export interface SnapshotServiceOptions {
     readonly record: { readonly nodeId: string };
   };
   readonly thread: CoreResources;
-  readonly peers: { readonly state: LevelStore };
+  readonly peers: { readonly state: LevelStore; readonly members: ClusterMembers };
   readonly verifier: Pick<MemberVerifier, "forgeries" | "genuine">;
   readonly effectsOwner: () => EffectsOwner;
 }
@@ -119,18 +120,19 @@ export class SnapshotService implements SnapshotPort {
   }
 
   async restore(archive: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<void> {
-    const { data, thread, verifier } = this.#options;
+    const { data, thread, peers, verifier } = this.#options;
     // A restore writes new proofs for all member records, and must not prove forged ones.
     if (verifier.forgeries > 0) {
       throw new VaultError("internal", "the record of a member is not authentic: see the log");
     }
     // The switch reads the old state, and would crash the node again at each start.
-    if (await hasCorruptTable(this.#options.peers.state))
+    if (await hasCorruptTable(peers.state))
       throw new VaultError(
         "invalid_request",
         "not restored: this node's data is damaged: replace the node, or restore to a new cluster",
       );
-    const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes: data.maxEntryBytes });
+    const needs = { ...thread, maxEntryBytes: data.maxEntryBytes, members: peers.members };
+    const staging = await ArchiveStaging.begin(needs, "replaced");
     let tooLarge: VaultError | undefined;
     const requireSpace = async (stateBytes: number): Promise<void> => {
       tooLarge = await requireSpaceToStage(data, stateBytes);
@@ -166,8 +168,7 @@ export class SnapshotService implements SnapshotPort {
     const isArchivedKey = (key: Uint8Array): boolean => isSealOfSums(key, sums, sealedSums);
     const hasOwnKey = thread.barrier.withRootKey(isArchivedKey);
     if (!isForced && !hasOwnKey) throw ofOtherKeys();
-    await requireSpaceToSwitch(data, stateBytes, "restored");
-    await staging.flush();
+    if (!(await staging.flush())) await requireSpaceToSwitch(data, stateBytes, "restored");
     const sites = verifier.genuine.map(({ site }) => site);
     const seal = archivedConfig
       ? await keptSeal({ ...thread, isArchivedKey, archivedConfig, sites, isForced })
@@ -177,7 +178,7 @@ export class SnapshotService implements SnapshotPort {
     // The ID is stored with the switch, because another leader may complete the restore.
     const replacedId = id === undefined ? [] : [{ key: REPLACED_ID_KEY, value: utf8(id) }];
     const rewind = this.#rewind(staged.meta);
-    await staging.putInPlace("replaced", seal.checks, [...replacedId, ...rewind, ...seal.writes]);
+    await staging.putInPlace(seal.checks, [...replacedId, ...rewind, ...seal.writes]);
   }
 
   /** The write that undoes a clock accident since the snapshot, if there was one. */

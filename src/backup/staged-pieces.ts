@@ -5,7 +5,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { diskSpaceOf } from "#storage/disk/disk-space.ts";
 import { holdLock, isLockHeld } from "#storage/disk/in-turn.ts";
 import type { Write } from "#storage/kv-store.ts";
-import { CLAIM_KEY, piecesPrefix } from "#storage/snapshot/restore-progress.ts";
+import { CLAIM_KEY, PIECES_PREFIX, PLAN_KEY } from "#storage/snapshot/restore-progress.ts";
 import { CheckFailedError, type ProposalNeeds, proposeConfirmed } from "./propose-confirmed.ts";
 
 export type PieceNeeds = ProposalNeeds & {
@@ -33,7 +33,7 @@ function lockName(value: Uint8Array): string {
 /** Deletes the pieces of all claims. @throws CheckFailedError if the claim's version has changed */
 export async function deletePieces(needs: PieceNeeds, claimVersion: number): Promise<void> {
   for (;;) {
-    const keys = await needs.store.keys({ prefix: piecesPrefix(), limit: DELETED_PER_ENTRY });
+    const keys = await needs.store.keys({ prefix: PIECES_PREFIX, limit: DELETED_PER_ENTRY });
     if (keys.length === 0) return;
     await propose(
       needs,
@@ -48,7 +48,10 @@ export async function deleteClaim(needs: PieceNeeds, { value, version }: Claim):
   if (diskSpaceOf(needs.status.get("writeRoom")) === "none") return false;
   try {
     // A new version rejects a delayed piece, and a delayed switch, which would find only some of its pieces.
-    const fenced = await propose(needs, version, [{ key: CLAIM_KEY, value }]);
+    const fenced = await propose(needs, version, [
+      { key: CLAIM_KEY, value },
+      { key: PLAN_KEY, value: undefined },
+    ]);
     await deletePieces(needs, fenced);
     await propose(needs, fenced, [{ key: CLAIM_KEY, value: undefined }]);
     return true;

@@ -4,6 +4,7 @@ import { mkdir } from "node:fs/promises";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { requireSpaceToSwitch } from "#backup/restore-space.ts";
 import { StagedCore } from "#backup/staging/staged-core.ts";
+import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
@@ -60,7 +61,7 @@ export interface ImportServiceOptions {
   readonly maxEntryBytes: number;
   readonly record: { readonly nodeId: string };
   readonly openSeal: OpenSeal;
-  readonly peers: { freeze(): RecordSnapshot };
+  readonly peers: { readonly members: ClusterMembers; freeze(): RecordSnapshot };
   /** Assembles a core from the given resources. */
   readonly assemble: (thread: CoreResources) => CoreServices;
 }
@@ -268,7 +269,7 @@ export class ImportService {
     staged: LevelStore,
     { progress, undo, authorizeAgain }: CommitOptions,
   ): Promise<void> {
-    const { thread, maxEntryBytes } = this.#options;
+    const { thread, maxEntryBytes, peers } = this.#options;
     await using base = await this.#open(id, true, BASE);
     const guard: CheckedCommit = (commit) =>
       commitIfCurrent(thread, { staged, base }, (checks) => {
@@ -278,7 +279,7 @@ export class ImportService {
       });
     if (await commitIfSmall(thread, staged, { maxEntryBytes, guard })) return;
     progress.begin("distributing", await sizeOfFiles(this.#plans.path(id)));
-    const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes });
+    const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes, members: peers.members }, "kept");
     undo.distribute = () => staging.discard();
     await staging.add(encodeContentHeader(thread.logTimeMs()));
     let [records, bytes] = [0, 0];
@@ -290,10 +291,9 @@ export class ImportService {
       progress.advance(content.length);
     }
     await staging.add(encodeContentEnd(records));
-    await staging.flush();
-    await requireSpaceToSwitch(this.#options, bytes, "imported");
+    if (!(await staging.flush())) await requireSpaceToSwitch(this.#options, bytes, "imported");
     progress.begin("replacing", 0);
-    await guard((checks) => staging.putInPlace("kept", checks));
+    await guard((checks) => staging.putInPlace(checks));
   }
 
   /** Idempotent. @throws VaultError if the plan is still being converted, or is known to have been applied */

@@ -126,6 +126,11 @@ export class ClusterMembers {
     return this.#view.members.find(({ pins }) => pins.includes(pin))?.incarnation;
   }
 
+  /** Whether every member has reported this feature level, or a higher one. */
+  allRead(level: number): boolean {
+    return this.#view.members.every(({ featureLevel = 0 }) => featureLevel >= level);
+  }
+
   onChange(changed: () => void): void {
     this.#listeners.push(changed);
   }

@@ -83,13 +83,6 @@ export class MembershipOperations {
     });
   }
 
-  /** A member that has not reported its level counts as up to date. */
-  below(level: number): string[] {
-    return this.#options.cluster.members.members
-      .filter(({ featureLevel = level }) => featureLevel < level)
-      .map(({ nodeId }) => nodeId);
-  }
-
   /** @throws VaultError */
   challenge(node: ChallengedNode): Promise<JsonObject> {
     return this.#admission.challenge(node);

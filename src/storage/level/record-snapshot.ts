@@ -62,15 +62,10 @@ export class RecordSnapshot implements AsyncDisposable {
     return found;
   }
 
-  /** @param prefix of the keys; all by default */
-  async *pages(size: PageSize = SMALL_PAGES, prefix = ""): AsyncIterable<readonly RawRecord[]> {
-    const reader = { from: keyAfter(prefix) };
-    for (;;) {
-      const page = await this.#page(reader, size);
-      const own = prefix === "" ? page : page.filter(([key]) => key.startsWith(prefix));
-      if (own.length > 0) yield own;
-      if (own.length === 0 || own.length < page.length) return await this.#throwIfCorrupt(reader);
-    }
+  async *pages(size: PageSize = SMALL_PAGES): AsyncIterable<readonly RawRecord[]> {
+    const reader = { from: keyAfter("") };
+    for (let page = await this.#page(reader, size); page.length > 0; page = await this.#page(reader, size))
+      yield page;
   }
 
   /** All records but those with one of the prefixes, of which it reads at most a page each. */

@@ -1,5 +1,6 @@
 // Writes a second state while the first is in use. It never takes the last space of the disk, which the log
 // and the state in use need.
+import { mkdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { LevelStore } from "./level-store.ts";
 
@@ -15,6 +16,8 @@ export async function writeSecondState<T>(
   write: (target: LevelStore) => Promise<T>,
 ): Promise<T> {
   try {
+    // Synchronous, so that `newStateDirectory` gives a concurrent caller another name.
+    mkdirSync(directory, { recursive: true });
     await using target = await LevelStore.open({
       directory,
       cacheBytes: CACHE_BYTES,

@@ -11,6 +11,7 @@ export const SITE_ROLES: readonly SiteRole[] = ["alone", "main", "following"];
 export type FailoverHalt = "none" | "pending" | "replaced";
 const HALTS: readonly FailoverHalt[] = ["none", "pending", "replaced"];
 const ROLES: readonly Role[] = ["follower", "candidate", "leader"];
+export const NEXT_STATE = { none: 0, building: 1, built: 2 } as const;
 
 /** Eight-byte cells, in order. */
 const CELLS = [
@@ -112,6 +113,8 @@ const CELLS = [
   /** For how long the log's oldest write has waited for the disk, and how long the last few took at least. */
   "logWaitMs",
   "logWriteMs",
+  /** How far this node has built the state of a restore that has not switched yet: one of `NEXT_STATE`. */
+  "nextState",
   /** 1: a restored snapshot is not in use yet, since the disk has no room for it. */
   "restoreWaits",
   /** Level of the disks that a write needs, as this leader sees it. */

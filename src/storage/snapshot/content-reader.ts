@@ -34,6 +34,10 @@ export class ContentReader {
     return this.#records;
   }
 
+  get isEnded(): boolean {
+    return this.#isEnded;
+  }
+
   /** The records that are complete by now. Values share memory with the chunks. @throws ArchiveError */
   take(chunk: Uint8Array): ContentRecord[] {
     this.#parts.push(chunk);

@@ -4,13 +4,19 @@ import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { EntryPayload } from "../entry-payload.ts";
 import { clusterKey } from "../key-areas.ts";
 import type { Write } from "../kv-store.ts";
+import type { StateStore } from "../state/applied-state.ts";
+import { decodeStored, wholeElement } from "../state/stored-value.ts";
 
 const STAGING = clusterKey("restore", "");
-const PIECES = `${STAGING}piece/`;
 const SWITCH_KEY = `${STAGING}switch`;
+
+export const PIECES_PREFIX = `${STAGING}piece/`;
 
 /** The present claim; a later claim replaces it. */
 export const CLAIM_KEY = `${STAGING}claim`;
+
+/** Written with the claim: its `RestorePlan`. */
+export const PLAN_KEY = `${STAGING}plan`;
 
 /** Written with the switch if the archive has this cluster's root key: the ID of the replaced data. */
 export const REPLACED_ID_KEY = `${STAGING}replaced-id`;
@@ -29,14 +35,8 @@ export function isStaging(key: string): boolean {
   return key.startsWith(STAGING);
 }
 
-/** The prefix of the pieces of one claim, or of all. */
-export function piecesPrefix(claim?: string): string {
-  return claim === undefined ? PIECES : `${PIECES}${claim}/`;
-}
-
-/** Keys sort by piece number. */
 export function pieceKey(claim: string, number: number): string {
-  return piecesPrefix(claim) + number.toString(16).padStart(8, "0");
+  return `${PIECES_PREFIX}${claim}/${number.toString(16).padStart(8, "0")}`;
 }
 
 /** Whether existing data that the archive does not contain is deleted (restore) or kept (import). */
@@ -66,4 +66,29 @@ export function switchOf(payload: EntryPayload | undefined): Switch | undefined 
   const text = utf8Text(first.value);
   if (!text.startsWith(KEEPING)) return { claim: text, others: "replaced" };
   return { claim: text.slice(KEEPING.length), others: "kept" };
+}
+
+/** All that a node must know to build the new state before the switch. */
+export interface RestorePlan extends Switch {
+  /** The version of the new records, and of the switch. */
+  readonly version: number;
+}
+
+export function planWrite(plan: RestorePlan): Write {
+  return { key: PLAN_KEY, value: utf8(JSON.stringify(plan)) };
+}
+
+/** The plan of the present claim, if it has one. @throws StateDamageError */
+export function currentPlan(state: Pick<StateStore, "getRaw">): RestorePlan | undefined {
+  const bytes = intactValue(state, PLAN_KEY);
+  const plan: RestorePlan | undefined = bytes && JSON.parse(utf8Text(bytes));
+  const claim = intactValue(state, CLAIM_KEY);
+  return claim && plan?.claim === utf8Text(claim) ? plan : undefined;
+}
+
+/** @throws StateDamageError if the record has changed on disk */
+export function intactValue(state: Pick<StateStore, "getRaw">, key: string): Uint8Array | undefined {
+  const stored = state.getRaw(key);
+  if (stored) wholeElement(key, stored);
+  return stored && decodeStored(stored).value;
 }

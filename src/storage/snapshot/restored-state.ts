@@ -1,6 +1,6 @@
-// Builds the state after a restore: the archive's records, each with the version of the restoring entry, and
-// the records that belong to this cluster itself. An import, which only adds records, keeps all others too.
-// The result is the same on every node.
+// Builds the state after a restore: the archive's records, all with the version of the switch, and the
+// records that belong to this cluster itself. An import, which only adds records, keeps all others too.
+// The result is the same on every node, however many pieces it has added before the switch.
 import { assert } from "#lib/base/assert.ts";
 import { decodePayload } from "../entry-payload.ts";
 import { ARCHIVED_PREFIXES, EXPIRY_PREFIX, isArchived, type KeyArea } from "../key-areas.ts";
@@ -20,115 +20,112 @@ import { RESTORED_KEY, restoredWrite } from "../state/restored-mark.ts";
 import { REWIND_KEY, rewindOf } from "../state/rewind-mark.ts";
 import { SetHash } from "../state/set-hash.ts";
 import { type CommittedEntry, StateMachine } from "../state/state-machine.ts";
-import {
-  decodeStored,
-  elementOf,
-  encodeStored,
-  STORED_HEADER_BYTES,
-  wholeElement,
-} from "../state/stored-value.ts";
+import { elementOf, encodeStored, STORED_HEADER_BYTES, wholeElement } from "../state/stored-value.ts";
 import { ContentReader, type ContentRecord } from "./content-reader.ts";
-import { isStaging, type OtherData, piecesPrefix, REWOUND_TIME_KEY, switchOf } from "./restore-progress.ts";
+import {
+  currentPlan,
+  intactValue,
+  isStaging,
+  PIECES_PREFIX,
+  pieceKey,
+  REWOUND_TIME_KEY,
+  type RestorePlan,
+  switchOf,
+} from "./restore-progress.ts";
 
-export interface RestoredStateOptions {
-  /** The state before the entry. */
-  readonly before: Pick<RecordSnapshot, "getRaw" | "pages" | "pagesWithout">;
-  /** Must be empty. */
-  readonly target: Omit<StateStore, "get">;
-  readonly entry: CommittedEntry & { readonly data: Uint8Array };
-}
+type Source = Pick<StateStore, "getRaw">;
+type Target = Omit<StateStore, "get">;
+export type SwitchEntry = CommittedEntry & { readonly data: Uint8Array };
 
 /** A few milliseconds of work: the thread also serves requests, and a stalled leader loses leadership. */
 const PAGES: PageSize = { bytes: 256 * 1024, records: 500 };
 /** An older archive may repeat the restore ticket, in this small area. The last one counts. */
 const MAY_REPEAT = "core/" satisfies `${KeyArea}/`;
 
-/** Durable when it resolves. @throws StateDamageError when a piece or record has changed */
-export async function buildRestoredState(options: RestoredStateOptions): Promise<void> {
-  const { before, target, entry } = options;
-  const bytes = await before.getRaw(APPLIED_STATE_KEY);
-  const payload = decodePayload(entry.data);
-  const change = switchOf(payload);
-  assert(bytes !== undefined && change !== undefined, "a restore follows upon a state");
-  const applied = decodeAppliedState(bytes);
-  assert(applied.index === entry.index - 1, "a restore follows upon the entry before it");
-  const rewind = payload.writes.find(({ key }) => key === REWOUND_TIME_KEY)?.value;
-  // Proposals can be sent at the rewound time itself, and must be later than everything in the state.
-  const latestMs = (rewindOf(rewind)?.logTimeMs ?? Number.POSITIVE_INFINITY) - 1;
-  const building = new RestoredState(applied, target, change.others, latestMs);
-  // The pieces come first, so that their keys are not copied from the old state.
-  const pieces = piecesPrefix(change.claim);
-  for await (const page of before.pages(PAGES, pieces)) await building.addPieces(page);
-  const dropped = [piecesPrefix(), ...(change.others === "replaced" ? ARCHIVED_PREFIXES : [])];
-  for await (const page of before.pagesWithout(PAGES, dropped)) await building.keep(page);
-  await building.end();
-  const machine = await StateMachine.open(target);
-  await machine.apply([
-    { ...entry, payload: { ...payload, logTimeMs: Math.min(payload.logTimeMs, latestMs) } },
-  ]);
-  await target.write([restoredWrite(entry.index), ...(rewind ? [{ key: REWIND_KEY, value: rewind }] : [])]);
-  await target.flush();
+/** What the switch does to `before`, the state that precedes it. @throws StateDamageError */
+export function planOfSwitch(before: Source, entry: SwitchEntry): RestorePlan {
+  const change = switchOf(decodePayload(entry.data));
+  assert(change !== undefined, "only a switch restores");
+  const announced = currentPlan(before);
+  // Versions never go back, so that whatever was read before the switch conflicts.
+  const least = entry.index + appliedOf(before.getRaw(APPLIED_STATE_KEY)).versionOffset;
+  return { ...change, version: Math.max(least, announced?.claim === change.claim ? announced.version : 0) };
 }
 
-class RestoredState {
-  readonly #applied: AppliedState;
-  readonly #target: RestoredStateOptions["target"];
-  readonly #others: OtherData;
-  readonly #version: number;
-  /** The limit of the log times that are taken over from the old state. */
-  readonly #latestMs: number;
+function appliedOf(bytes: Uint8Array | undefined): AppliedState {
+  assert(bytes !== undefined, "a restore follows upon a state");
+  return decodeAppliedState(bytes);
+}
+
+export class RestoredState {
+  readonly #plan: RestorePlan;
+  readonly #target: Target;
   readonly #content = new ContentReader();
   readonly #hash = new SetHash();
   /** Keys that the pieces delete. */
   readonly #deleted = new Set<string>();
   /** Hash elements of the restored records that may repeat. */
   readonly #elements = new Map<string, Uint8Array>();
+  #pieces = 0;
   #expiring = 0;
 
-  constructor(
-    applied: AppliedState,
-    target: RestoredStateOptions["target"],
-    others: OtherData,
-    latestMs: number,
-  ) {
-    this.#latestMs = latestMs;
-    this.#applied = applied;
+  /** @param target must be empty */
+  constructor(plan: RestorePlan, target: Target) {
+    this.#plan = plan;
     this.#target = target;
-    this.#others = others;
-    this.#version = applied.index + 1 + applied.versionOffset;
   }
 
-  async addPieces(page: readonly RawRecord[]): Promise<void> {
-    for (const [key, stored] of page) {
-      wholeElement(key, stored);
-      const records = this.#content.take(decodeStored(stored).value);
-      await this.#write(this.#restored(records));
-    }
+  get hasAllPieces(): boolean {
+    return this.#content.isEnded;
   }
 
-  async keep(page: readonly RawRecord[]): Promise<void> {
-    await this.#write(page.flatMap((record) => this.#kept(record)));
+  /** @returns false if `source` does not have the next piece. @throws StateDamageError */
+  async addPiece(source: Source): Promise<boolean> {
+    const piece = intactValue(source, pieceKey(this.#plan.claim, this.#pieces));
+    if (piece === undefined) return false;
+    this.#pieces++;
+    await this.#write(this.#restored(this.#content.take(piece)));
+    return true;
   }
 
-  async end(): Promise<void> {
+  /**
+   * Call after the last piece. The state is durable when it resolves.
+   * @param before the state that precedes the entry @throws StateDamageError when a record has changed
+   */
+  async finish(before: Pick<RecordSnapshot, "getRaw" | "pagesWithout">, entry: SwitchEntry): Promise<void> {
     this.#content.end();
-    const counted = {
-      ...this.#applied,
-      logTimeMs: Math.max(Math.min(this.#applied.logTimeMs, this.#latestMs), this.#content.logTimeMs),
-      idsFloorMs: Math.min(this.#applied.idsFloorMs, this.#latestMs),
+    const applied = appliedOf(await before.getRaw(APPLIED_STATE_KEY));
+    assert(applied.index === entry.index - 1, "a restore follows upon the entry before it");
+    const payload = decodePayload(entry.data);
+    const rewind = payload.writes.find(({ key }) => key === REWOUND_TIME_KEY)?.value;
+    // Proposals can be sent at the rewound time itself, and must be later than everything in the state.
+    const latestMs = (rewindOf(rewind)?.logTimeMs ?? Number.POSITIVE_INFINITY) - 1;
+    const dropped = [PIECES_PREFIX, ...(this.#plan.others === "replaced" ? ARCHIVED_PREFIXES : [])];
+    for await (const page of before.pagesWithout(PAGES, dropped))
+      await this.#write(page.flatMap((record) => this.#kept(record, latestMs)));
+    const value = encodeAppliedState({
+      ...applied,
+      logTimeMs: Math.max(Math.min(applied.logTimeMs, latestMs), this.#content.logTimeMs),
+      versionOffset: this.#plan.version - entry.index,
+      idsFloorMs: Math.min(applied.idsFloorMs, latestMs),
       setHash: this.#hash.encode(),
       expiring: this.#expiring,
-    };
-    await this.#write([{ key: APPLIED_STATE_KEY, value: encodeAppliedState(counted) }]);
+    });
+    await this.#write([{ key: APPLIED_STATE_KEY, value }]);
+    const machine = await StateMachine.open(this.#target);
+    const logTimeMs = Math.min(payload.logTimeMs, latestMs);
+    await machine.apply([{ ...entry, payload: { ...payload, logTimeMs } }]);
+    await this.#write([restoredWrite(entry.index), ...(rewind ? [{ key: REWIND_KEY, value: rewind }] : [])]);
+    await this.#target.flush();
   }
 
   async #write(writes: readonly StateWrite[]): Promise<void> {
     if (writes.length > 0) await this.#target.write(writes);
   }
 
-  #kept([key, stored]: RawRecord): StateWrite[] {
+  #kept([key, stored]: RawRecord, latestMs: number): StateWrite[] {
     if (key === APPLIED_STATE_KEY || key === RESTORED_KEY || isStaging(key)) return [];
-    if (key.startsWith("!")) return [{ key, value: withSlotBefore(key, stored, this.#latestMs) }];
+    if (key.startsWith("!")) return [{ key, value: withSlotBefore(key, stored, latestMs) }];
     if (isArchived(key) && this.#isReplaced(key)) return [];
     this.#count(key, wholeElement(key, stored));
     return [{ key, value: stored }];
@@ -150,14 +147,14 @@ class RestoredState {
       assert(isArchived(key), "an archive brings nothing but data");
       const start = end;
       end += STORED_HEADER_BYTES + value.length;
-      if (this.#others === "kept" && value.length === 0) {
+      if (this.#plan.others === "kept" && value.length === 0) {
         this.#deleted.add(key);
         continue;
       }
-      const element = elementOf(key, this.#version, value);
+      const element = elementOf(key, this.#plan.version, value);
       if (key.startsWith(MAY_REPEAT)) this.#replaceElement(key, element);
       this.#count(key, element);
-      writes.push({ key, value: encodeStored(this.#version, element, value, all.subarray(start, end)) });
+      writes.push({ key, value: encodeStored(this.#plan.version, element, value, all.subarray(start, end)) });
     }
     return writes;
   }

@@ -1,5 +1,6 @@
 // The server's real core and import service on an in-memory node, for tests that only inspect an import's
 // plan or result. It has no listeners, plugins or expiry.
+
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import { assemble } from "#apps/server/request/assemble.ts";
 import type { AssembleOptions, ServerServices } from "#apps/server/request/server-services.ts";
 import { systemClock } from "#apps/server/system-clock.ts";
 import { createSharedMemory } from "#apps/server/threads/shared-memory.ts";
+import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { DEFAULT_LOCKOUT } from "#core/lockout/lockout-rule.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import { writeFirstMounts } from "#core/mounts/namespaces/first-mounts.ts";
@@ -122,7 +124,7 @@ function assembled(
       ...data,
       thread,
       mounts: parts.mounts,
-      peers: { freeze: () => frozen(node) },
+      peers: { members: new ClusterMembers(), freeze: () => frozen(node) },
       assemble: (staged) => assemble({ ...options, thread: staged, archivePaths: [] }),
       openSeal: unavailable,
     });

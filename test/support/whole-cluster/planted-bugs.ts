@@ -333,7 +333,7 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
   bug(
     "restore keeps later data",
     "records that the snapshot lacks stay",
-    patch("backup/snapshot-service", 'putInPlace("replaced"', 'putInPlace("kept"'),
+    patch("backup/snapshot-service", '(needs, "replaced")', '(needs, "kept")'),
   ),
   bug(
     "mount data stays",

@@ -2,21 +2,32 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import type { Proposal } from "#storage/consensus.ts";
+import { NEXT_STATE } from "#storage/shared/node-status.ts";
+import { PLAN_KEY } from "#storage/snapshot/restore-progress.ts";
 
 const [AMPLE, SHORT, NONE] = [0, 1, 2];
 const COMMITTED = { kind: "committed", version: 1 };
 
-function stagingWith(propose: (proposal: Proposal) => Promise<object>, room = (_name: string) => AMPLE) {
-  return ArchiveStaging.begin({
-    barrier: { epoch: 1 },
-    store: { keys: async () => [], get: () => undefined },
-    status: { get: room },
-    maxEntryBytes: 1024 * 1024,
-    consensus: { propose },
-    nextId: () => 1,
-    monotonicMs: () => 0,
-    pause: async () => {},
-  } as never);
+function stagingWith(
+  propose: (proposal: Proposal) => Promise<object>,
+  room = (_name: string) => AMPLE,
+  more = {},
+) {
+  return ArchiveStaging.begin(
+    {
+      barrier: { epoch: 1 },
+      store: { keys: async () => [], get: () => undefined },
+      status: { get: (name: string) => (name.endsWith("Room") ? room(name) : 0) },
+      maxEntryBytes: 1024 * 1024,
+      consensus: { propose },
+      nextId: () => 1,
+      monotonicMs: () => 0,
+      pause: async () => {},
+      members: { allRead: () => true },
+      ...more,
+    } as never,
+    "replaced",
+  );
 }
 
 test("a state goes through the log in pieces that do not keep a leader from its heartbeats", async () => {
@@ -26,7 +37,7 @@ test("a state goes through the log in pieces that do not keep a leader from its 
     return COMMITTED;
   });
   await staging.add(new Uint8Array(3_000_000));
-  await staging.putInPlace("replaced", []);
+  await staging.putInPlace([]);
   assert.ok(Math.max(...sizes) <= 256 * 1024);
   assert.ok(sizes.reduce((sum, size) => sum + size) >= 3_000_000);
 });
@@ -58,3 +69,23 @@ test("a leader that hands over because its disk is short reports the disk", asyn
   );
   await assert.rejects(staging.add(new Uint8Array(3_000_000)), { code: "disk_full" });
 });
+
+test("the switch waits until the leader has built its next state", async () => {
+  let checks = 0;
+  const get = (name: string) => (name === "nextState" && checks++ < 3 ? NEXT_STATE.building : 0);
+  const staging = await stagingWith(async () => COMMITTED, undefined, { status: { get } });
+  await staging.putInPlace([]);
+  assert.ok(checks > 3);
+});
+
+for (const isCurrent of [true, false])
+  test(`the switch ${isCurrent ? "keeps" : "drops"} the plan if members ${isCurrent ? "all" : "do not all"} read it`, async () => {
+    let plan: Uint8Array | undefined;
+    const propose = async ({ writes }: Proposal) => {
+      for (const { key, value } of writes) if (key === PLAN_KEY) plan = value;
+      return COMMITTED;
+    };
+    const staging = await stagingWith(propose, undefined, { members: { allRead: () => isCurrent } });
+    await staging.putInPlace([]);
+    assert.equal(plan !== undefined, isCurrent);
+  });

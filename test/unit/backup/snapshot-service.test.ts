@@ -119,11 +119,11 @@ for (const hasOwnKey of [true, false])
     const thread = { barrier: { isSealed: true, withRootKey: () => hasOwnKey }, logger: { warn: () => {} } };
     await aService(thread).restore(inChunks(validArchive), FORCED);
     const expected = hasOwnKey ? [{ key: REPLACED_ID_KEY, value: utf8("data") }] : [];
-    assert.deepEqual(putInPlace.mock.calls[0]?.arguments[2], expected);
+    assert.deepEqual(putInPlace.mock.calls[0]?.arguments[1], expected);
   });
 
 test("a restore undoes a clock accident", async (t) => {
-  const putInPlace = t.mock.fn(async (_others: string, _checks: unknown, _writes: readonly Write[]) => {});
+  const putInPlace = t.mock.fn(async (_checks: unknown, _writes: readonly Write[]) => {});
   t.mock.method(ArchiveStaging, "begin", async () => ({
     add: async () => {},
     flush: async () => {},
@@ -143,7 +143,7 @@ test("a restore undoes a clock accident", async (t) => {
     peers,
     verifier: { forgeries: 0, genuine: [] },
   }).restore(inChunks(validArchive), FORCED);
-  const writes = putInPlace.mock.calls[0]?.arguments[2];
+  const writes = putInPlace.mock.calls[0]?.arguments[1];
   assert.deepEqual(
     writes?.map(({ value }) => value && JSON.parse(utf8Text(value)).logTimeMs),
     [1000],

@@ -34,6 +34,7 @@ async function aLeader() {
         [...records.keys()].filter((key) => key.startsWith(prefix)).slice(0, limit),
     },
     status: { get: () => 0 },
+    members: { allRead: () => true },
     maxEntryBytes: 513,
     consensus: { propose: async (proposal: Proposal) => log.intercept?.(proposal) ?? commit(proposal) },
     nextId: () => 1,
@@ -42,7 +43,7 @@ async function aLeader() {
     logger: recordingLogger(),
   } as never;
   const stage = async (): Promise<ArchiveStaging> => {
-    const staging = await ArchiveStaging.begin(needs);
+    const staging = await ArchiveStaging.begin(needs, "replaced");
     await staging.add(new Uint8Array(PIECES));
     await staging.flush();
     return staging;
@@ -74,8 +75,8 @@ test("neither the leader nor a superseded restore deletes the pieces of a runnin
   const running = await stage();
   await staging.discard();
   await sweep();
-  assert.equal(records.size, PIECES + 1);
-  await running.putInPlace("replaced", []);
+  assert.equal(records.size, PIECES + 2, "with the claim and its plan");
+  await running.putInPlace([]);
 });
 
 test("a delayed switch is rejected as soon as any of its pieces may be gone", async () => {
@@ -88,7 +89,7 @@ test("a delayed switch is rejected as soon as any of its pieces may be gone", as
     };
     return { kind: "unknown", reason: "timeout" };
   };
-  await assert.rejects(staging.putInPlace("replaced", []), { code: "outcome_unknown" });
+  await assert.rejects(staging.putInPlace([]), { code: "outcome_unknown" });
   await staging.discard();
   assert.deepEqual([...outcomes], ["conflict"]);
 });

@@ -4,10 +4,11 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Outcome, Proposal } from "#storage/consensus.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
-import { CLAIM_KEY } from "#storage/snapshot/restore-progress.ts";
+import { CLAIM_KEY, PIECES_PREFIX } from "#storage/snapshot/restore-progress.ts";
 import { ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
 import { fakeFreeBytes } from "#test/fake-free-bytes.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
@@ -54,7 +55,7 @@ async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome, b
       propose: async (proposal: Proposal) => {
         for (const { key, value } of proposal.writes)
           if (value === undefined) pieces.delete(key);
-          else if (key !== CLAIM_KEY) pieces.add(key);
+          else if (key.startsWith(PIECES_PREFIX)) pieces.add(key);
         return propose(proposal);
       },
     },
@@ -67,6 +68,7 @@ async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome, b
     thread,
     dataDirectory,
     maxEntryBytes: 5000,
+    peers: { members: new ClusterMembers() },
     record: { nodeId: "n1" },
   } as unknown as ImportServiceOptions);
   return { service, status, thread, directory, files: () => readdirSync(dataDirectory) };

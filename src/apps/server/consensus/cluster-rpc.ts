@@ -78,6 +78,10 @@ export class ClusterRpc {
     this.#notify(this.#main?.call("stateReplaced"));
   }
 
+  prepareRestore(): void {
+    this.#notify(this.#requests[0]?.call("prepareRestore"));
+  }
+
   /** Creates the state that results from `entry`. Returns its directory once it is complete and durable. */
   async restoreState(entry: RestoreEntry): Promise<string> {
     // At a start the replay of the log may reach the entry before the other threads are connected.

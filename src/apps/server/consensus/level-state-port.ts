@@ -6,6 +6,7 @@ import type { LevelStore } from "#storage/level/level-store.ts";
 import type { TableCheck } from "#storage/level/table-damage.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
 import type { RestoreEntry, StatePort, StateScan } from "#storage/replicated/state/state-port.ts";
+import { isStaging } from "#storage/snapshot/restore-progress.ts";
 import { LAST_OWN_KEY, type RawRecord, type StateWrite } from "#storage/state/applied-state.ts";
 import type { StateMachine } from "#storage/state/state-machine.ts";
 import { awaitCompactions, retryWhileFull, type StateDisk, tableBytes, withRoom } from "./state-room.ts";
@@ -27,6 +28,8 @@ export interface LevelStatePortOptions {
   readonly disk: StateDisk;
   /** Replaces the store's content by a staged snapshot. */
   readonly install: (staged: StagedState) => Promise<StateMachine>;
+  /** A restore has stored more of its archive. */
+  readonly prepareRestore: () => void;
   /** Replaces the store's content by that of an archive. */
   readonly restore: (entry: RestoreEntry) => Promise<StateMachine>;
   /** Runs the node's turn. Called after each callback. */
@@ -81,6 +84,7 @@ export class LevelStatePort implements StatePort {
       ),
       () => {
         written(performance.now() - startedMs);
+        if (batch.some(({ key }) => isStaging(key))) this.#options.prepareRestore();
         done();
       },
     );

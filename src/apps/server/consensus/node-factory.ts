@@ -110,6 +110,7 @@ export class NodeFactory {
       tables: isFirst ? state.tables : undefined,
       disk: { room: new DiskRoom(status), dataDirectory: data.dataDirectory },
       install: (staged) => state.install(staged),
+      prepareRestore: () => threads.prepareRestore(),
       restore: (entry) => state.restore(this.#room.wait(() => threads.restoreState(entry))),
       work,
       written: (tookMs) => telemetry.meters.stateWritten(tookMs),

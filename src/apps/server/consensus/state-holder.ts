@@ -58,6 +58,7 @@ type Held =
 export class StateHolder {
   readonly #options: StateHolderOptions;
   #held: Held;
+  #removed: Promise<void> | undefined;
   /** Checks the tables as they were before opening; `undefined`: they cannot prove the state intact. */
   tables: TableSteps | undefined;
 
@@ -182,13 +183,14 @@ export class StateHolder {
     await notifyThreads(directory);
     await release(before.held);
     if (replaced === "keep") await keepDamagedState(dataDirectory, before.directory);
-    else await rm(before.directory, { recursive: true, force: true });
+    // Deleting gigabytes takes seconds, for which requests need not wait. The next start deletes what is left.
+    else this.#removed = rm(before.directory, { recursive: true, force: true }).catch(() => {});
     return machine;
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.tables?.close();
-    return release(this.#held);
+    await Promise.all([release(this.#held), this.#removed]);
   }
 }
 

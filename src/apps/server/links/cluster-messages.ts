@@ -15,6 +15,8 @@ type StateReaderMethods = {
 export type PeerMethods = StateReaderMethods & {
   pullState(request: SnapshotRequest): Promise<PulledState | undefined>;
   cancelPull(): void;
+  /** A restore has stored more of its archive. */
+  prepareRestore(): void;
   /** Creates the state after an entry that restores an archive. @returns its directory */
   restoreState(entry: RestoreEntry): Promise<string>;
 };

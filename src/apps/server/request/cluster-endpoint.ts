@@ -2,7 +2,7 @@
 // members' calls on a port that all request threads share, and sends and fetches whole states.
 
 import type { MessagePort } from "node:worker_threads";
-import { restoreState } from "#backup/restore-state.ts";
+import { NextState } from "#backup/next-state.ts";
 import { ClusterMembers, type ClusterView } from "#cluster/membership/cluster-view.ts";
 import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
 import { MemberDialer } from "#cluster/membership/network/member-dialer.ts";
@@ -20,7 +20,7 @@ import { NodeStatus } from "#storage/shared/node-status.ts";
 import type { PeerMethods } from "../links/cluster-messages.ts";
 import { Rpc } from "../links/rpc.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
-import { systemClock } from "../system-clock.ts";
+import { pause, systemClock } from "../system-clock.ts";
 
 /** Forwarded requests are sent in parts, but an activity query can name every namespace. */
 const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
@@ -40,6 +40,7 @@ export class ClusterEndpoint {
   readonly consensus: Rpc<ConsensusMethods>;
   readonly #options: ClusterEndpointOptions;
   readonly #pulls: StatePulls;
+  readonly #next: NextState;
   #credentials: NodeCredentials;
   #port: MemberPort | undefined;
 
@@ -52,6 +53,9 @@ export class ClusterEndpoint {
       credentials: () => this.#credentials,
       clock: systemClock,
     });
+    const { dataDirectory, memory } = options.data;
+    const status = new NodeStatus(memory.status);
+    this.#next = new NextState({ dataDirectory, store: () => this.state, status, pause });
     this.members.onChange(() => this.#port?.rejudge());
     this.consensus = new Rpc<ConsensusMethods>(options.port, this.#methods());
     this.state.onDamage = (reason) => void this.consensus.call("stateDamaged", { reason }).catch(() => {});
@@ -101,6 +105,7 @@ export class ClusterEndpoint {
     await this.#port?.close();
     this.#pulls.cancel();
     this.consensus.close();
+    await this.#next.cancel();
   }
 
   #methods(): PeerMethods {
@@ -109,10 +114,8 @@ export class ClusterEndpoint {
       replaceState: ({ directory }) => this.#replaceState(directory),
       pullState: (request) => this.#pulls.pull(request),
       cancelPull: () => this.#pulls.cancel(),
-      restoreState: (entry) => {
-        const { data, store } = this.#options;
-        return restoreState({ dataDirectory: data.dataDirectory, before: store.current, entry });
-      },
+      prepareRestore: () => this.#next.prepare(),
+      restoreState: (entry) => this.#next.complete(entry),
     };
   }
 

@@ -3,7 +3,7 @@
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
 import type { RestoreEntry, StatePort, StateScan } from "#storage/replicated/state/state-port.ts";
-import { buildRestoredState } from "#storage/snapshot/restored-state.ts";
+import { planOfSwitch, RestoredState } from "#storage/snapshot/restored-state.ts";
 import { LAST_OWN_KEY, type StateWrite } from "#storage/state/applied-state.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import type { SimulatedVolume } from "../disks/simulated-volume.ts";
@@ -89,13 +89,14 @@ export class SimulatedStatePort implements StatePort {
       const [old, store] = [this.#options.store(), new SimulatedStateStore()];
       const before = {
         getRaw: async (key: string) => old.getRaw(key),
-        pages: (_size: unknown, prefix = "") => old.rawPages(prefix),
         async *pagesWithout(_size: unknown, prefixes: readonly string[]) {
           for await (const page of old.rawPages(""))
             yield page.filter(([key]) => !prefixes.some((prefix) => key.startsWith(prefix)));
         },
       };
-      await buildRestoredState({ before: before as never, target: storeOf(store), entry });
+      const restored = new RestoredState(planOfSwitch(old, entry), storeOf(store));
+      while (await restored.addPiece(old));
+      await restored.finish(before, entry);
       this.#options.replace(store);
       done(await StateMachine.open(storeOf(store), this.#options.recentIds));
     });

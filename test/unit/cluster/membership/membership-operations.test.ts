@@ -17,11 +17,6 @@ async function aCluster(described: Described[], reachesNoMembers = false) {
 
 const DOWN = { isConnected: false };
 
-test("a member counts as outdated only if it has reported a lower feature level", async () => {
-  const { operations } = await aCluster([{ featureLevel: 5 }, { featureLevel: 4 }, {}]);
-  assert.deepEqual(operations.below(5), ["coffer-1"]);
-});
-
 test("a removal that would leave no reachable quorum is rejected", async () => {
   const { operations } = await aCluster([{}, {}, DOWN]);
   await assert.rejects(operations.removePeer("coffer-1"), /would lose its quorum.*coffer-2/);

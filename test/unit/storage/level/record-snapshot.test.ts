@@ -83,17 +83,16 @@ test("a view keeps its records through later writes, deletes and compactions", a
 test("concurrent readers of one view each get their own records", async (t) => {
   const { database } = await aDatabase(t);
   await using view = database.freeze();
-  const [all, some, none, found, absent, beyond] = await Promise.all([
+  const [all, some, found, absent, beyond] = await Promise.all([
     Array.fromAsync(view.pages(PAGE)),
-    Array.fromAsync(view.pages(PAGE, "b/")),
-    Array.fromAsync(view.pages(PAGE, "bb/")),
+    Array.fromAsync(view.pagesWithout(PAGE, ["a/"])),
     view.getRaw("c/15"),
     view.getRaw("b/1"),
     view.getRaw("z"),
   ]);
   assert.deepEqual(keysOf(all), KEYS);
-  assert.deepEqual(keysOf(some), KEYS.slice(20, 40));
-  assert.deepEqual([none, found?.length, absent, beyond], [[], VALUE_BYTES, undefined, undefined]);
+  assert.deepEqual(keysOf(some), KEYS.slice(20));
+  assert.deepEqual([found?.length, absent, beyond], [VALUE_BYTES, undefined, undefined]);
   assert.equal(Math.max(...all.map((page) => page.length)), PAGE.records);
 });
 
@@ -127,7 +126,6 @@ test("a closed view fails instead of ending early", async (t) => {
 
 const READS: Record<string, (view: RecordSnapshot) => Promise<unknown>> = {
   "all records": (view) => Array.fromAsync(view.pages(PAGE)),
-  "a prefix": (view) => Array.fromAsync(view.pages(PAGE, "b/")),
   "all but some prefixes": (view) => Array.fromAsync(view.pagesWithout(PAGE, ["a/", "c/"])),
   "one key": (view) => view.getRaw("b/20"),
 };

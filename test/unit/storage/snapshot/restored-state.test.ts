@@ -9,8 +9,14 @@ import { encodePayload, stampLogTime } from "#storage/entry-payload.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { NO_OFFSET } from "#storage/replicated/clock-offset.ts";
-import { pieceKey, REWOUND_TIME_KEY, switchWrite } from "#storage/snapshot/restore-progress.ts";
-import { buildRestoredState } from "#storage/snapshot/restored-state.ts";
+import {
+  CLAIM_KEY,
+  pieceKey,
+  planWrite,
+  REWOUND_TIME_KEY,
+  switchWrite,
+} from "#storage/snapshot/restore-progress.ts";
+import { planOfSwitch, RestoredState } from "#storage/snapshot/restored-state.ts";
 import { LAST_OWN_KEY } from "#storage/state/applied-state.ts";
 import { encodeRewind } from "#storage/state/rewind-mark.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
@@ -61,10 +67,12 @@ async function before(
   return { store, machine };
 }
 
-async function restored(t: TestContext, from: LevelStore): Promise<LevelStore> {
+async function restored(t: TestContext, from: LevelStore, entry = entryOf(6, [switchWrite(CLAIM)])) {
   const target = await opened(t);
+  const state = new RestoredState(planOfSwitch(from, entry), target);
+  while (await state.addPiece(from));
   await using records = from.freeze();
-  await buildRestoredState({ before: records, target, entry: entryOf(6, [switchWrite(CLAIM)]) });
+  await state.finish(records, entry);
   return target;
 }
 
@@ -101,6 +109,24 @@ test("the new state is of the entry that restores, is what its hash says, and kn
   }
 });
 
+for (const [name, claim, planned, expected] of [
+  ["the version of its plan", CLAIM, 1000, 1000],
+  ["the version of its entry if the log has passed the planned one", CLAIM, 6, 7],
+  ["no version from the plan of another claim", "another", 1000, 7],
+] as const)
+  test(`a restore takes ${name}, and later writes follow it`, async (t) => {
+    const { store, machine } = await before(t);
+    const plan = planWrite({ claim, others: "replaced", version: planned });
+    await machine.apply([entryOf(6, [{ key: CLAIM_KEY, value: utf8(CLAIM) }, plan])]);
+    const after = await restored(t, store, entryOf(7, [switchWrite(CLAIM)]));
+    await (await StateMachine.open(after)).apply([entryOf(8, [{ key: "logical/root/b", value: utf8("b") }])]);
+    const keys = ["logical/root/a", "restore/root/switch", "logical/root/b"];
+    assert.deepEqual(
+      keys.map((key) => after.get(key)?.version),
+      [expected, expected, expected + 1],
+    );
+  });
+
 test("after a restore that sets log time back, the state has no later time", async (t) => {
   const at = (logTimeMs: number, entry: ReturnType<typeof entryOf>) => {
     stampLogTime(entry.data, logTimeMs);
@@ -113,9 +139,7 @@ test("after a restore that sets log time back, the state has no later time", asy
     90_000,
     entryOf(7, [switchWrite(CLAIM), { key: REWOUND_TIME_KEY, value: encodeRewind(time) }]),
   );
-  const target = await opened(t);
-  await using records = store.freeze();
-  await buildRestoredState({ before: records, target, entry });
+  const target = await restored(t, store, entry);
   // With two slots, the next entries push the older IDs out.
   const machine = await StateMachine.open(target, 2);
   await machine.apply([at(2000, entryOf(8, [])), at(2000, entryOf(9, []))]);
@@ -170,9 +194,7 @@ test("an import adds its records, deletes what it names, and keeps all others", 
     entryOf(6, [{ key: "settings/root/old", value: utf8("kept") }]),
     entryOf(7, [{ key: pieceKey("c2", 0), value: imported }]),
   ]);
-  const target = await opened(t);
-  await using records = store.freeze();
-  await buildRestoredState({ before: records, target, entry: entryOf(8, [switchWrite("c2", "kept")]) });
+  const target = await restored(t, store, entryOf(8, [switchWrite("c2", "kept")]));
 
   assert.equal(textAt(target, "logical/root/a"), "imported");
   assert.equal(textAt(target, "logical/root/gone"), undefined);
