@@ -1,7 +1,7 @@
 // A snapshot is restored on a disk that has no room for a second state. Needs the right to mount (Linux, as root).
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, statfsSync, watch } from "node:fs";
+import { mkdtempSync, rmSync, statfsSync, statSync, watch, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -53,11 +53,18 @@ test("a node whose disk is too small for a restored snapshot lives on, starts, a
   let filling: NodeJS.Timeout | undefined;
   t.after(() => clearInterval(filling));
   for (;;) {
-    const isTime = newState(process.dataDirectory);
+    const headStart = newState(process.dataDirectory);
     restoring = root.send({ method: "POST", path: PATH, body: content }).then(
       ({ isDone }) => isDone,
       () => false,
     );
+    // A file in its place makes the node give up, and build the whole state after the switch.
+    const directory = await headStart;
+    process.signal("SIGSTOP");
+    rmSync(directory, { recursive: true });
+    writeFileSync(directory, "");
+    const isTime = newState(process.dataDirectory);
+    process.signal("SIGCONT");
     await isTime;
     // Stopped, so that the disk is full before the new state is complete.
     process.signal("SIGSTOP");
@@ -86,13 +93,14 @@ test("a node whose disk is too small for a restored snapshot lives on, starts, a
   assert.equal((await root.get("/v1/kv/0")).expect(200).data.value, "then");
 });
 
-/** Resolves when a state in the making appears. */
-function newState(folder: string): Promise<void> {
+/** Resolves with the next state directory that appears. */
+function newState(folder: string): Promise<string> {
   return new Promise((resolve) => {
     const watcher = watch(folder, (_event, name) => {
-      if (!/^state-\d+$/.test(name ?? "")) return;
+      const path = join(folder, name ?? "");
+      if (!/state-\d+$/.test(path) || !statSync(path, { throwIfNoEntry: false })?.isDirectory()) return;
       watcher.close();
-      resolve();
+      resolve(path);
     });
   });
 }
