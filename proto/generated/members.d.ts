@@ -2048,6 +2048,83 @@ export namespace coffer {
                 /** Shape of a LogPlace. */
                 type $Shape = coffer.members.v1.LogPlace.$Properties;
             }
+
+            /**
+             * Properties of an ArchivePart.
+             * @deprecated Use coffer.members.v1.ArchivePart.$Properties instead.
+             */
+            interface IArchivePart extends coffer.members.v1.ArchivePart.$Properties {
+            }
+
+            /** Represents an ArchivePart. */
+            class ArchivePart {
+
+                /**
+                 * Constructs a new ArchivePart.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.members.v1.ArchivePart.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ArchivePart file. */
+                file: (string|null);
+
+                /** ArchivePart offset. */
+                offset: (number|null);
+
+                /** ArchivePart data. */
+                data: (Uint8Array|null);
+
+                /**
+                 * Creates a new ArchivePart instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ArchivePart instance
+                 */
+                static create(properties: coffer.members.v1.ArchivePart.$Shape): coffer.members.v1.ArchivePart & coffer.members.v1.ArchivePart.$Shape;
+                static create(properties?: coffer.members.v1.ArchivePart.$Properties): coffer.members.v1.ArchivePart;
+
+                /**
+                 * Encodes the specified ArchivePart message. Does not implicitly {@link coffer.members.v1.ArchivePart.verify|verify} messages.
+                 * @param message ArchivePart message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.members.v1.ArchivePart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an ArchivePart message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.members.v1.ArchivePart & coffer.members.v1.ArchivePart.$Shape} ArchivePart
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.members.v1.ArchivePart & coffer.members.v1.ArchivePart.$Shape;
+            }
+
+            namespace ArchivePart {
+
+                /** Properties of an ArchivePart. */
+                interface $Properties {
+
+                    /** ArchivePart file */
+                    file?: (string|null);
+
+                    /** ArchivePart offset */
+                    offset?: (number|null);
+
+                    /** ArchivePart data */
+                    data?: (Uint8Array|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an ArchivePart. */
+                type $Shape = coffer.members.v1.ArchivePart.$Properties;
+            }
         }
     }
 }

@@ -1,11 +1,9 @@
-// Replicates an archive's state through the log, in pieces from which each node builds its next state. A new
-// restore supersedes an earlier one, whose remaining pieces are rejected.
+// Brings an archive's state to every node, which builds its next state from it: beside the log if all members
+// can take it, and otherwise in pieces through the log. A new restore supersedes an earlier one.
 
-import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { SEAL_CONFIG_KEY } from "#core/state/seal-keys.ts";
 import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { Clock } from "#lib/base/clock.ts";
-import { KNOWS_RESTORE_PLANS } from "#lib/base/feature-levels.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { freeDeadBuffers } from "#lib/process/garbage-collector.ts";
@@ -19,6 +17,8 @@ import { ContentReader } from "#storage/snapshot/content-reader.ts";
 import { type ArchiveVisitor, type ReadArchive, readArchive } from "#storage/snapshot/read-archive.ts";
 import {
   CLAIM_KEY,
+  copyName,
+  HASH_KEY,
   MIGRATED_KEY,
   type OtherData,
   PAUSED_KEY,
@@ -29,17 +29,17 @@ import {
 } from "#storage/snapshot/restore-progress.ts";
 import { withCurrentTime } from "#storage/snapshot/restored-time.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
+import type { ArchiveCopies, ArchiveDelivery } from "./archive-delivery.ts";
 import { proposeConfirmed } from "./propose-confirmed.ts";
 import { deleteClaim, deletePieces, lockClaim, type PieceNeeds } from "./staged-pieces.ts";
 
-type Needs = PieceNeeds & {
-  readonly maxEntryBytes: number;
-  readonly members: Pick<ClusterMembers, "allRead">;
-};
+type Needs = PieceNeeds & { readonly maxEntryBytes: number; readonly delivery: ArchiveDelivery };
 
 /** More entries than a cluster commits during a restore. Otherwise, each node would build its state again. */
 const RESERVED_VERSIONS = 2 ** 28;
 const BUILD_CHECK_MS = 10;
+/** Each part of a copy costs every member a sync. */
+const COPY_PART_BYTES = 1024 * 1024;
 /** A few milliseconds of work for the consensus thread. With 1 MiB, heartbeats were half a second late. */
 const MAX_PIECE_BYTES = 256 * 1024;
 /** Overhead of an entry's key and numbers. */
@@ -54,10 +54,11 @@ export class ArchiveStaging {
   readonly #needs: Needs;
   readonly #others: OtherData;
   readonly #epoch: number;
-  readonly #pieceBytes: number;
   readonly #claim = encodeHex(secureRandom.bytes(8));
   #claimVersion: number | undefined;
   #lock: Disposable | undefined;
+  /** `undefined`: the log carries the state. */
+  #copies: ArchiveCopies | undefined;
   #parts: Uint8Array[] = [];
   #held = 0;
   #pieces = 0;
@@ -68,7 +69,6 @@ export class ArchiveStaging {
     this.#needs = needs;
     this.#others = others;
     this.#epoch = needs.barrier.epoch;
-    this.#pieceBytes = Math.min(MAX_PIECE_BYTES, needs.maxEntryBytes) - AROUND_PIECE_BYTES;
   }
 
   /** The caller must call `discard` unless `putInPlace` succeeds. @throws VaultError */
@@ -78,9 +78,9 @@ export class ArchiveStaging {
     const value = utf8(staging.#claim);
     using lock = new DisposableStack();
     lock.use(await lockClaim(value));
-    const version = needs.status.get("appliedIndex") + needs.status.get("versionOffset") + RESERVED_VERSIONS;
-    const plan = planWrite({ claim: staging.#claim, others, version });
-    staging.#claimVersion = await staging.#propose([{ key: CLAIM_KEY, value }, plan]);
+    const isCopied = needs.delivery.isPossible;
+    staging.#claimVersion = await staging.#propose([{ key: CLAIM_KEY, value }, staging.#plan(isCopied)]);
+    if (isCopied) staging.#copies = needs.delivery.begin(copyName(staging.#claimVersion, staging.#claim));
     await deletePieces(needs, staging.#claimVersion);
     staging.#lock = lock.move();
     return staging;
@@ -98,11 +98,13 @@ export class ArchiveStaging {
   }
 
   /**
-   * Waits until the whole state is committed, and this node has built what it can before the switch.
+   * Waits until the whole state is durable, and this node has built what it can before the switch.
    * @returns whether the new state is already on this node's disk @throws VaultError
    */
   async flush(): Promise<boolean> {
     const { status, pause } = this.#needs;
+    if (this.#held > 0) await this.#send();
+    if (this.#copies && !(await this.#copies.areComplete())) await this.#useLog(this.#copies);
     if (this.#held > 0) await this.#send();
     await this.#awaitPending(0);
     while (status.get("nextState") === NEXT_STATE.building && this.#hasRoom && this.#failure === undefined)
@@ -117,14 +119,14 @@ export class ArchiveStaging {
    */
   async putInPlace(checks: readonly Check[], writes: readonly Write[] = []): Promise<void> {
     await this.flush();
-    // A 0.7.0 member ignores the plan, and would give the records another version.
-    if (!this.#needs.members.allRead(KNOWS_RESTORE_PLANS))
+    if (this.#copies === undefined && !this.#needs.delivery.allReadPlans)
       await this.#propose([{ key: PLAN_KEY, value: undefined }]);
+    const hash = this.#copies ? [{ key: HASH_KEY, value: utf8(this.#copies.hash()) }] : [];
     // The switch drops these marks with the staged pieces, which would release a migration's hold or a pause.
     const marks = [MIGRATED_KEY, PAUSED_KEY].map((key) => ({ key, stored: this.#needs.store.get(key) }));
     const kept = marks.flatMap(({ key, stored }) => (stored ? [{ key, value: stored.value }] : []));
     const unchanged = marks.map(({ key, stored }) => ({ key, version: stored?.version ?? 0 }));
-    const all = [switchWrite(this.#claim, this.#others), ...kept, ...writes];
+    const all = [switchWrite(this.#claim, this.#others), ...hash, ...kept, ...writes];
     await this.#propose(all, [...checks, ...unchanged]);
     this.#lock?.[Symbol.dispose]();
   }
@@ -137,14 +139,37 @@ export class ArchiveStaging {
     await deleteClaim(this.#needs, claim).catch(() => {});
   }
 
+  #plan(isCopied: boolean): Write {
+    const { status } = this.#needs;
+    const version = status.get("appliedIndex") + status.get("versionOffset") + RESERVED_VERSIONS;
+    return planWrite({ claim: this.#claim, others: this.#others, version, isCopied });
+  }
+
+  get #pieceBytes(): number {
+    if (this.#copies) return COPY_PART_BYTES;
+    return Math.min(MAX_PIECE_BYTES, this.#needs.maxEntryBytes) - AROUND_PIECE_BYTES;
+  }
+
   async #send(): Promise<void> {
     freeDeadBuffers();
-    const key = pieceKey(this.#claim, this.#pieces++);
-    const sent = this.#propose([{ key, value: concatBytes(...this.#parts) }]).catch((error: unknown) => {
-      this.#failure ??= error;
-    });
+    const value = concatBytes(...this.#parts);
     this.#parts = [];
     this.#held = 0;
+    if (this.#copies === undefined) await this.#proposePiece(value);
+    else if (!(await this.#copies.add(value))) await this.#useLog(this.#copies);
+  }
+
+  /** Starts again, so that the loss of a member does not fail the restore. */
+  async #useLog(copies: ArchiveCopies): Promise<void> {
+    this.#copies = undefined;
+    for await (const part of copies.giveUp(() => this.#propose([this.#plan(false)]))) await this.add(part);
+  }
+
+  async #proposePiece(value: Uint8Array): Promise<void> {
+    const key = pieceKey(this.#claim, this.#pieces++);
+    const sent = this.#propose([{ key, value }]).catch((error: unknown) => {
+      this.#failure ??= error;
+    });
     this.#pending.add(sent);
     void sent.then(() => this.#pending.delete(sent));
     await this.#awaitPending(WINDOW - 1);

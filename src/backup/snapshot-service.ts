@@ -1,7 +1,6 @@
 // Saves all data to an archive, and restores it from one.
 
 import { Readable } from "node:stream";
-import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import type { RestoreOptions, SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership/restore-ticket.ts";
@@ -21,6 +20,7 @@ import { REPLACED_ID_KEY, REWOUND_TIME_KEY } from "#storage/snapshot/restore-pro
 import { writeArchive } from "#storage/snapshot/write-archive.ts";
 import { encodeRewind } from "#storage/state/rewind-mark.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
+import type { ArchiveDelivery } from "./archive-delivery.ts";
 import { ArchiveSource, DamagedStateError } from "./archive-source.ts";
 import { ArchiveStaging, stage } from "./archive-staging.ts";
 import { requireSpaceToStage, requireSpaceToSwitch } from "./restore-space.ts";
@@ -32,7 +32,8 @@ export interface SnapshotServiceOptions {
     readonly record: { readonly nodeId: string };
   };
   readonly thread: CoreResources;
-  readonly peers: { readonly state: LevelStore; readonly members: ClusterMembers };
+  readonly peers: { readonly state: LevelStore };
+  readonly delivery: ArchiveDelivery;
   readonly verifier: Pick<MemberVerifier, "forgeries" | "genuine">;
   readonly effectsOwner: () => EffectsOwner;
 }
@@ -120,7 +121,7 @@ export class SnapshotService implements SnapshotPort {
   }
 
   async restore(archive: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<void> {
-    const { data, thread, peers, verifier } = this.#options;
+    const { data, thread, peers, verifier, delivery } = this.#options;
     // A restore writes new proofs for all member records, and must not prove forged ones.
     if (verifier.forgeries > 0) {
       throw new VaultError("internal", "the record of a member is not authentic: see the log");
@@ -131,7 +132,7 @@ export class SnapshotService implements SnapshotPort {
         "invalid_request",
         "not restored: this node's data is damaged: replace the node, or restore to a new cluster",
       );
-    const needs = { ...thread, maxEntryBytes: data.maxEntryBytes, members: peers.members };
+    const needs = { ...thread, maxEntryBytes: data.maxEntryBytes, delivery };
     const staging = await ArchiveStaging.begin(needs, "replaced");
     let tooLarge: VaultError | undefined;
     const requireSpace = async (stateBytes: number): Promise<void> => {

@@ -1,10 +1,10 @@
 // Imports Vault data in two steps: `prepare` converts it alongside the live data and returns a plan, and
 // `finish` commits it atomically on all nodes. A failure before that leaves the cluster unchanged.
 import { mkdir } from "node:fs/promises";
+import type { ArchiveDelivery } from "#backup/archive-delivery.ts";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { requireSpaceToSwitch } from "#backup/restore-space.ts";
 import { StagedCore } from "#backup/staging/staged-core.ts";
-import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
@@ -61,7 +61,8 @@ export interface ImportServiceOptions {
   readonly maxEntryBytes: number;
   readonly record: { readonly nodeId: string };
   readonly openSeal: OpenSeal;
-  readonly peers: { readonly members: ClusterMembers; freeze(): RecordSnapshot };
+  readonly peers: { freeze(): RecordSnapshot };
+  readonly delivery: ArchiveDelivery;
   /** Assembles a core from the given resources. */
   readonly assemble: (thread: CoreResources) => CoreServices;
 }
@@ -269,7 +270,7 @@ export class ImportService {
     staged: LevelStore,
     { progress, undo, authorizeAgain }: CommitOptions,
   ): Promise<void> {
-    const { thread, maxEntryBytes, peers } = this.#options;
+    const { thread, maxEntryBytes, delivery } = this.#options;
     await using base = await this.#open(id, true, BASE);
     const guard: CheckedCommit = (commit) =>
       commitIfCurrent(thread, { staged, base }, (checks) => {
@@ -279,7 +280,7 @@ export class ImportService {
       });
     if (await commitIfSmall(thread, staged, { maxEntryBytes, guard })) return;
     progress.begin("distributing", await sizeOfFiles(this.#plans.path(id)));
-    const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes, members: peers.members }, "kept");
+    const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes, delivery }, "kept");
     undo.distribute = () => staging.discard();
     await staging.add(encodeContentHeader(thread.logTimeMs()));
     let [records, bytes] = [0, 0];

@@ -1,9 +1,9 @@
-// A restore in progress: the log carries the archive to every node in pieces, under a claim of the restoring
-// request. One final entry, the switch, makes each node replace its state with the content of the pieces.
+// A restore in progress: under a claim of the restoring request, the archive reaches every node, as a file or
+// as pieces in the log. One final entry, the switch, makes each node replace its state with that content.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { EntryPayload } from "../entry-payload.ts";
 import { clusterKey } from "../key-areas.ts";
-import type { Write } from "../kv-store.ts";
+import type { StoredValue, Write } from "../kv-store.ts";
 import type { StateStore } from "../state/applied-state.ts";
 import { decodeStored, wholeElement } from "../state/stored-value.ts";
 
@@ -17,6 +17,9 @@ export const CLAIM_KEY = `${STAGING}claim`;
 
 /** Written with the claim: its `RestorePlan`. */
 export const PLAN_KEY = `${STAGING}plan`;
+
+/** Written with the switch if the content is in a file: its SHA-256. */
+export const HASH_KEY = `${STAGING}hash`;
 
 /** Written with the switch if the archive has this cluster's root key: the ID of the replaced data. */
 export const REPLACED_ID_KEY = `${STAGING}replaced-id`;
@@ -72,23 +75,39 @@ export function switchOf(payload: EntryPayload | undefined): Switch | undefined 
 export interface RestorePlan extends Switch {
   /** The version of the new records, and of the switch. */
   readonly version: number;
+  /** The node's copy of the content; `undefined`: the content is in pieces. */
+  readonly file: string | undefined;
 }
 
-export function planWrite(plan: RestorePlan): Write {
+type StoredPlan = Omit<RestorePlan, "file"> & { readonly isCopied: boolean };
+
+export function planWrite(plan: StoredPlan): Write {
   return { key: PLAN_KEY, value: utf8(JSON.stringify(plan)) };
 }
 
 /** The plan of the present claim, if it has one. @throws StateDamageError */
 export function currentPlan(state: Pick<StateStore, "getRaw">): RestorePlan | undefined {
-  const bytes = intactValue(state, PLAN_KEY);
-  const plan: RestorePlan | undefined = bytes && JSON.parse(utf8Text(bytes));
-  const claim = intactValue(state, CLAIM_KEY);
-  return claim && plan?.claim === utf8Text(claim) ? plan : undefined;
+  const [stored, claim] = [intactRecord(state, PLAN_KEY), intactRecord(state, CLAIM_KEY)];
+  if (stored === undefined || claim === undefined) return undefined;
+  const { isCopied, ...plan }: StoredPlan = JSON.parse(utf8Text(stored.value));
+  const file = isCopied ? copyName(stored.version, plan.claim) : undefined;
+  return plan.claim === utf8Text(claim.value) ? { ...plan, file } : undefined;
+}
+
+/** @param planVersion the version of the record under `PLAN_KEY` */
+export function copyName(planVersion: number, claim: string): string {
+  return `restore-${planVersion}-${claim}`;
+}
+
+/** `undefined`: the file is not a copy. */
+export function planVersionOf(file: string): number | undefined {
+  const digits = /^restore-(\d+)-[0-9a-f]{16}$/.exec(file)?.[1];
+  return digits === undefined ? undefined : Number(digits);
 }
 
 /** @throws StateDamageError if the record has changed on disk */
-export function intactValue(state: Pick<StateStore, "getRaw">, key: string): Uint8Array | undefined {
+export function intactRecord(state: Pick<StateStore, "getRaw">, key: string): StoredValue | undefined {
   const stored = state.getRaw(key);
   if (stored) wholeElement(key, stored);
-  return stored && decodeStored(stored).value;
+  return stored && decodeStored(stored);
 }

@@ -1,6 +1,6 @@
 // Builds the state after a restore: the archive's records, all with the version of the switch, and the
 // records that belong to this cluster itself. An import, which only adds records, keeps all others too.
-// The result is the same on every node, however many pieces it has added before the switch.
+// The result is the same on every node, however much it has built before the switch.
 import { assert } from "#lib/base/assert.ts";
 import { decodePayload } from "../entry-payload.ts";
 import { ARCHIVED_PREFIXES, EXPIRY_PREFIX, isArchived, type KeyArea } from "../key-areas.ts";
@@ -24,7 +24,7 @@ import { elementOf, encodeStored, STORED_HEADER_BYTES, wholeElement } from "../s
 import { ContentReader, type ContentRecord } from "./content-reader.ts";
 import {
   currentPlan,
-  intactValue,
+  intactRecord,
   isStaging,
   PIECES_PREFIX,
   pieceKey,
@@ -46,10 +46,11 @@ const MAY_REPEAT = "core/" satisfies `${KeyArea}/`;
 export function planOfSwitch(before: Source, entry: SwitchEntry): RestorePlan {
   const change = switchOf(decodePayload(entry.data));
   assert(change !== undefined, "only a switch restores");
-  const announced = currentPlan(before);
+  const current = currentPlan(before);
+  const plan = current?.claim === change.claim ? current : undefined;
   // Versions never go back, so that whatever was read before the switch conflicts.
   const least = entry.index + appliedOf(before.getRaw(APPLIED_STATE_KEY)).versionOffset;
-  return { ...change, version: Math.max(least, announced?.claim === change.claim ? announced.version : 0) };
+  return { ...change, version: Math.max(least, plan?.version ?? 0), file: plan?.file };
 }
 
 function appliedOf(bytes: Uint8Array | undefined): AppliedState {
@@ -62,7 +63,7 @@ export class RestoredState {
   readonly #target: Target;
   readonly #content = new ContentReader();
   readonly #hash = new SetHash();
-  /** Keys that the pieces delete. */
+  /** Keys that the content deletes. */
   readonly #deleted = new Set<string>();
   /** Hash elements of the restored records that may repeat. */
   readonly #elements = new Map<string, Uint8Array>();
@@ -75,21 +76,26 @@ export class RestoredState {
     this.#target = target;
   }
 
-  get hasAllPieces(): boolean {
+  get hasAllContent(): boolean {
     return this.#content.isEnded;
+  }
+
+  /** Adds the next part of the content. */
+  add(part: Uint8Array): Promise<void> {
+    return this.#write(this.#restored(this.#content.take(part)));
   }
 
   /** @returns false if `source` does not have the next piece. @throws StateDamageError */
   async addPiece(source: Source): Promise<boolean> {
-    const piece = intactValue(source, pieceKey(this.#plan.claim, this.#pieces));
+    const piece = intactRecord(source, pieceKey(this.#plan.claim, this.#pieces));
     if (piece === undefined) return false;
     this.#pieces++;
-    await this.#write(this.#restored(this.#content.take(piece)));
+    await this.add(piece.value);
     return true;
   }
 
   /**
-   * Call after the last piece. The state is durable when it resolves.
+   * Call after the last part. The state is durable when it resolves.
    * @param before the state that precedes the entry @throws StateDamageError when a record has changed
    */
   async finish(before: Pick<RecordSnapshot, "getRaw" | "pagesWithout">, entry: SwitchEntry): Promise<void> {

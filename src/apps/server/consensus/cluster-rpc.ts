@@ -83,7 +83,7 @@ export class ClusterRpc {
   }
 
   /** Creates the state that results from `entry`. Returns its directory once it is complete and durable. */
-  async restoreState(entry: RestoreEntry): Promise<string> {
+  async restoreState(entry: RestoreEntry): Promise<string | undefined> {
     // At a start the replay of the log may reach the entry before the other threads are connected.
     await this.#responding.promise;
     return this.#first.call("restoreState", entry);

@@ -28,7 +28,7 @@ export interface LevelStatePortOptions {
   readonly disk: StateDisk;
   /** Replaces the store's content by a staged snapshot. */
   readonly install: (staged: StagedState) => Promise<StateMachine>;
-  /** A restore has stored more of its archive. */
+  /** A record of a restore has changed. */
   readonly prepareRestore: () => void;
   /** Replaces the store's content by that of an archive. */
   readonly restore: (entry: RestoreEntry) => Promise<StateMachine>;

@@ -10,6 +10,7 @@ import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
+import { removeOutdatedCopies } from "#storage/snapshot/archive-copy.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { type ConsensusTelemetry, nodeReports } from "../observability/threads/consensus-telemetry.ts";
 import { systemClock } from "../system-clock.ts";
@@ -41,6 +42,8 @@ export class NodeFactory {
   readonly #changes: ChangeRingWriter;
   /** Of the newest node. */
   #statePort: LevelStatePort | undefined;
+  /** Of the state by which the copies of restores were last checked; `undefined`: a restore has changed it. */
+  #sweptGeneration: number | undefined;
 
   constructor(options: NodeFactoryOptions) {
     const { data, status, logger } = options;
@@ -77,7 +80,12 @@ export class NodeFactory {
 
   /** Call at each tick while the node can serve. */
   tick(): void {
+    const { data, state, status } = this.#options;
     this.#statePort?.tick(systemClock.monotonicMs());
+    if (this.#sweptGeneration === status.get("generation")) return;
+    this.#sweptGeneration = status.get("generation");
+    // The next restore or start tries again.
+    removeOutdatedCopies(data.dataDirectory, state.store).catch(() => {});
   }
 
   #makeNode(start: NodeStart, statePort: LevelStatePort): RunningNode {
@@ -110,7 +118,10 @@ export class NodeFactory {
       tables: isFirst ? state.tables : undefined,
       disk: { room: new DiskRoom(status), dataDirectory: data.dataDirectory },
       install: (staged) => state.install(staged),
-      prepareRestore: () => threads.prepareRestore(),
+      prepareRestore: () => {
+        this.#sweptGeneration = undefined;
+        threads.prepareRestore();
+      },
       restore: (entry) => state.restore(this.#room.wait(() => threads.restoreState(entry))),
       work,
       written: (tookMs) => telemetry.meters.stateWritten(tookMs),

@@ -154,12 +154,13 @@ export class StateHolder {
   }
 
   /** Adopts the directory that another thread builds from this state. @throws StateDamageError */
-  async restore(building: Promise<string>): Promise<StateMachine> {
+  async restore(building: Promise<string | undefined>): Promise<StateMachine> {
     const directory = await building.catch((error: unknown) => {
       // Errors lose their type between threads.
       const damage = findTableDamage(DISK, this.directory);
       throw damage === undefined ? error : new StateDamageError(damage);
     });
+    if (directory === undefined) throw new StateDamageError("this node lacks the snapshot that was restored");
     return this.adopt(directory);
   }
 

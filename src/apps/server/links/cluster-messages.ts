@@ -15,10 +15,10 @@ type StateReaderMethods = {
 export type PeerMethods = StateReaderMethods & {
   pullState(request: SnapshotRequest): Promise<PulledState | undefined>;
   cancelPull(): void;
-  /** A restore has stored more of its archive. */
+  /** A record of a restore has changed. */
   prepareRestore(): void;
-  /** Creates the state after an entry that restores an archive. @returns its directory */
-  restoreState(entry: RestoreEntry): Promise<string>;
+  /** Creates the state after an entry that restores an archive. @returns its directory, unless it lacks that */
+  restoreState(entry: RestoreEntry): Promise<string | undefined>;
 };
 
 /** The fields of the node's record that change with the cluster epoch. */

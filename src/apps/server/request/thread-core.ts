@@ -1,6 +1,7 @@
 // Builds the core of one request thread, from the bottom up.
 
 import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
+import { ArchiveDelivery } from "#backup/archive-delivery.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
 import type { SnapshotPlaces } from "#backup/schedule/cluster-snapshots.ts";
 import { scheduledSnapshots } from "#backup/schedule/open-storage.ts";
@@ -165,10 +166,11 @@ export function createThreadCore(options: ThreadCoreOptions) {
 
   const plugins = new PluginLink(data);
   const effectsOwner = (): EffectsOwner => parts.effectServices.effectsOwner;
-  const snapshots = new SnapshotService({ data, thread, peers, verifier, effectsOwner });
+  const delivery = new ArchiveDelivery({ data, thread, members, calls: links.calls });
+  const snapshots = new SnapshotService({ data, thread, peers, verifier, delivery, effectsOwner });
   const ofCluster = { node, members, membership, failover, conditions };
   const own = { ...ofCluster, thread, audit, auditRules, activity, telemetry, lastUses, plugins };
-  const { parts, loaded, places } = withArchives(data, { snapshots, peers }, { data, ...own });
+  const { parts, loaded, places } = withArchives(data, { snapshots, peers, delivery }, { data, ...own });
   return {
     ...own,
     admission,
@@ -185,13 +187,14 @@ export function createThreadCore(options: ThreadCoreOptions) {
     siteSteps,
     figures,
     snapshots,
+    delivery,
   };
 }
 
 /** Adds the archive paths. Imports and loaded snapshots get separate cores. */
 function withArchives(
   { index, dataDirectory, maxEntryBytes, record, declaredSchedules }: RequestThreadData,
-  { snapshots, peers }: { readonly snapshots: SnapshotService; readonly peers: ClusterEndpoint },
+  { snapshots, peers, delivery }: { snapshots: SnapshotService; peers: ClusterEndpoint; delivery: ArchiveDelivery },
   options: Omit<AssembleOptions, "archivePaths">,
 ): { readonly parts: ServerServices; readonly loaded: LoadedSnapshots; readonly places: SnapshotPlaces } {
   const { thread, members } = options;
@@ -209,6 +212,7 @@ function withArchives(
     return new ImportService({
       ...archives,
       peers,
+      delivery,
       mounts: parts.mounts,
       openSeal: (named) => openSeal(named, thread.logger),
     });

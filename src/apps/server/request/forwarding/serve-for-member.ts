@@ -37,6 +37,7 @@ export function serveMembers(parts: MemberServiceParts): {
     Conditions: () => parts.conditions.here(),
     SearchActivity: (query) => parts.activity.here(query),
     FailoverStep: (step) => parts.siteSteps.take(step),
+    AppendArchive: (part) => parts.delivery.append(part).then(() => ({})),
     Admits: ({ request }) => admits(parts, decodeRequest(request)),
   };
   const streams = new ForwardingService({

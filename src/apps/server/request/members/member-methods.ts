@@ -7,6 +7,7 @@ import type { NodeReport } from "#core/verification/conditions/cluster-report.ts
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { coffer } from "#proto/members.js";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
+import type { CopyPart } from "#storage/snapshot/archive-copy.ts";
 
 const { v1 } = coffer.members;
 
@@ -32,6 +33,7 @@ interface Messages {
   SearchActivity: [ActivityQuery, LogFindings];
   Admits: [{ readonly request: Uint8Array }, { readonly isAdmitted?: boolean }];
   FailoverStep: [SiteStep, NodeState];
+  AppendArchive: [CopyPart, object];
 }
 
 export type MethodName = keyof Messages;
@@ -131,6 +133,7 @@ export const MEMBER_METHODS: {
     request: withLineages(codecOf<SiteStep>()(v1.SiteStep)),
     response: withLineages(codecOf<NodeState>()(v1.NodeState)),
   },
+  AppendArchive: { request: codecOf<CopyPart>()(v1.ArchivePart), response: empty },
 };
 
 export function pathOf(name: MethodName): string {

@@ -2,7 +2,7 @@
 // requests with the operation `help`. Delete this file when upgrades from 0.7.0 end.
 import type { LeaderLink, OutgoingCall } from "#cluster/forwarding/caller/leader-link.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import { coffer } from "#proto/forwarding.js";
 import {
@@ -22,6 +22,7 @@ const FIELDS: { [Name in MethodName]: (request: RequestOf<Name>) => coffer.forwa
   Conditions: () => asked({ kind: "figures", conditions: true }),
   SearchActivity: (query) => asked({ kind: "activity", query }),
   FailoverStep: asked,
+  AppendArchive: () => throwInvalid("its version is too old"),
   Admits({ request }) {
     const message = Request.decode(request);
     return { ...message, admits: message.operation };
