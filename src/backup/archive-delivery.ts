@@ -1,7 +1,7 @@
-// Sends the state of a restore beside the log, into a file on every member. That costs less than half as much
+// Sends the state of a restore beside the log, into a file on every member. That writes a third as much
 // as the log, but needs all members: one without the file could not apply the switch.
 import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
-import { encodeHex } from "#lib/base/bytes.ts";
+import { EMPTY_BYTES, encodeHex } from "#lib/base/bytes.ts";
 import { KNOWS_RESTORE_PLANS } from "#lib/base/feature-levels.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -68,6 +68,7 @@ export class ArchiveCopies {
   #bytes = 0;
   readonly #unconfirmed: Uint8Array[] = [];
   #sending = Promise.resolve(true);
+  #synced: Promise<boolean> | undefined;
 
   constructor(delivery: ArchiveDelivery, options: ArchiveDeliveryOptions, file: string) {
     this.#delivery = delivery;
@@ -84,9 +85,10 @@ export class ArchiveCopies {
     return true;
   }
 
-  /** Whether every current member has all parts, durably. */
+  /** Call after the last part. @returns whether every current member has all parts, durably */
   async areComplete(): Promise<boolean> {
-    if (!(await this.#sending) || !this.#delivery.allReadPlans) return false;
+    this.#synced ??= this.add(EMPTY_BYTES).then(() => this.#sending);
+    if (!(await this.#synced) || !this.#delivery.allReadPlans) return false;
     return this.#options.members.members.every(({ incarnation }) => this.#recipients.includes(incarnation));
   }
 

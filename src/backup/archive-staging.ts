@@ -38,8 +38,6 @@ type Needs = PieceNeeds & { readonly maxEntryBytes: number; readonly delivery: A
 /** More entries than a cluster commits during a restore. Otherwise, each node would build its state again. */
 const RESERVED_VERSIONS = 2 ** 28;
 const BUILD_CHECK_MS = 10;
-/** Each part of a copy costs every member a sync. */
-const COPY_PART_BYTES = 1024 * 1024;
 /** A few milliseconds of work for the consensus thread. With 1 MiB, heartbeats were half a second late. */
 const MAX_PIECE_BYTES = 256 * 1024;
 /** Overhead of an entry's key and numbers. */
@@ -54,6 +52,7 @@ export class ArchiveStaging {
   readonly #needs: Needs;
   readonly #others: OtherData;
   readonly #epoch: number;
+  readonly #pieceBytes: number;
   readonly #claim = encodeHex(secureRandom.bytes(8));
   #claimVersion: number | undefined;
   #lock: Disposable | undefined;
@@ -69,6 +68,7 @@ export class ArchiveStaging {
     this.#needs = needs;
     this.#others = others;
     this.#epoch = needs.barrier.epoch;
+    this.#pieceBytes = Math.min(MAX_PIECE_BYTES, needs.maxEntryBytes) - AROUND_PIECE_BYTES;
   }
 
   /** The caller must call `discard` unless `putInPlace` succeeds. @throws VaultError */
@@ -143,11 +143,6 @@ export class ArchiveStaging {
     const { status } = this.#needs;
     const version = status.get("appliedIndex") + status.get("versionOffset") + RESERVED_VERSIONS;
     return planWrite({ claim: this.#claim, others: this.#others, version, isCopied });
-  }
-
-  get #pieceBytes(): number {
-    if (this.#copies) return COPY_PART_BYTES;
-    return Math.min(MAX_PIECE_BYTES, this.#needs.maxEntryBytes) - AROUND_PIECE_BYTES;
   }
 
   async #send(): Promise<void> {

@@ -4,6 +4,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
+import { relaxHeapGrowth } from "#lib/process/garbage-collector.ts";
 import { newStateDirectory } from "#storage/disk/state-directory.ts";
 import { decodePayload } from "#storage/entry-payload.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
@@ -90,6 +91,7 @@ export class NextState {
   async #build(build: Build, state: RestoredState): Promise<void> {
     const { dataDirectory, store, status, pause } = this.#options;
     const { file } = build.plan;
+    using _growth = relaxHeapGrowth();
     await using copy = file === undefined ? undefined : new CopyReader(dataDirectory, file);
     const addNext = async (): Promise<boolean> => {
       if (copy === undefined) return await state.addPiece(store());

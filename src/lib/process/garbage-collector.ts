@@ -5,6 +5,9 @@ import { runInNewContext } from "node:vm";
 /** Well below the 8 MiB or more that start a major collection in a server thread. */
 const DEAD_BUFFER_BYTES = 3 * 1024 * 1024;
 
+/** V8 lets the old generation grow to four times its live objects. 25 % costs no more time than 40. */
+export const HEAP_GROWTH = "--heap-growing-percent=25";
+
 let exposedGc: ((options?: { type: "minor" }) => void) | undefined;
 /** The least memory outside this thread's heap since the last call that collected. */
 let keptBytes = Number.POSITIVE_INFINITY;
@@ -34,4 +37,13 @@ export function freeDeadBuffers(): void {
   if (bytes - keptBytes < DEAD_BUFFER_BYTES) return;
   gc()({ type: "minor" });
   keptBytes = getHeapStatistics().external_memory;
+}
+
+/**
+ * Lets the heaps of all threads double between major collections, until disposed. The buffers of a restore
+ * outlive minor collections, and would cause a major one for every 2 MiB: a third of its CPU time.
+ */
+export function relaxHeapGrowth(): Disposable {
+  setFlagsFromString("--heap-growing-percent=100");
+  return { [Symbol.dispose]: () => setFlagsFromString(HEAP_GROWTH) };
 }

@@ -12,20 +12,23 @@ import { currentPlan, planVersionOf } from "./restore-progress.ts";
 export interface CopyPart {
   readonly file: string;
   readonly offset: number;
+  /** Empty after the last part. */
   readonly data: Uint8Array;
 }
 
 /** A few milliseconds of work for a thread that also serves requests. */
 const READ_BYTES = 256 * 1024;
+/** More unwritten data would delay the log's own syncs. */
+const SYNC_BYTES = 8 * 1024 * 1024;
 
-/** The part is durable when it resolves. @throws VaultError unless it follows the earlier parts */
+/** The copy is durable after its empty part. @throws VaultError unless the part follows the earlier ones */
 export async function appendToCopy(dataDirectory: string, { file, offset, data }: CopyPart): Promise<void> {
   await using handle = await open(pathOf(dataDirectory, file), "a", 0o600);
   if ((await handle.stat()).size !== offset)
     throw new VaultError("invalid_request", "this node lacks earlier parts of the snapshot");
   await handle.writeFile(data);
-  await handle.datasync();
-  if (offset > 0) return;
+  if (data.length === 0 || (offset % SYNC_BYTES) + data.length >= SYNC_BYTES) await handle.datasync();
+  if (data.length > 0) return;
   await using directory = await open(dataDirectory);
   await directory.sync();
 }

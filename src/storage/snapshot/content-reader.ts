@@ -40,13 +40,23 @@ export class ContentReader {
 
   /** The records that are complete by now. Values share memory with the chunks. @throws ArchiveError */
   take(chunk: Uint8Array): ContentRecord[] {
-    this.#parts.push(chunk);
-    this.#held += chunk.length;
-    if (this.#held < this.#needed) return [];
-    const bytes = this.#parts.length === 1 ? chunk : concatBytes(...this.#parts);
-    this.#read ??= formatOf(bytes);
     const found: ContentRecord[] = [];
+    for (let rest = chunk; rest.length > 0;) {
+      // Only a record that spans two chunks is copied.
+      const part = this.#held > 0 ? rest.subarray(0, this.#needed - this.#held) : rest;
+      rest = rest.subarray(part.length);
+      this.#parts.push(part);
+      this.#held += part.length;
+      if (this.#held >= this.#needed)
+        this.#readAll(this.#held === part.length ? part : concatBytes(...this.#parts), found);
+    }
+    return found;
+  }
+
+  #readAll(bytes: Uint8Array, found: ContentRecord[]): void {
+    this.#read ??= formatOf(bytes);
     let at = 0;
+    this.#needed = 0;
     while (!this.#isEnded) {
       const piece = pieceAt(this.#read, bytes, at);
       if (piece.kind === "cut") {
@@ -61,7 +71,6 @@ export class ContentReader {
     if (this.#isEnded && at < bytes.length) throw new ArchiveError("state.bin contains data after its end");
     this.#parts = [bytes.subarray(at)];
     this.#held = bytes.length - at;
-    return found;
   }
 
   /** @throws ArchiveError unless the content was complete */

@@ -1,6 +1,6 @@
 // Snapshots of three real nodes: saved while they work, what restoring makes of them, and what is no snapshot of theirs.
 import assert from "node:assert/strict";
-import { readFileSync, watch, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { type OwnSeal, startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
@@ -200,9 +200,9 @@ test("S12: nodes that are killed while all data are replaced have the old ones o
   const content = readFileSync(many);
 
   /** @returns whether the restore was not over yet */
-  const killAt = async (folder: string, pattern: RegExp, kills: number): Promise<boolean> => {
+  const killAt = async (pattern: RegExp, kills: number): Promise<boolean> => {
     const leader = await cluster.leader();
-    const isTime = shown(join(leader.dataDirectory, folder), pattern);
+    const isTime = shown(leader.dataDirectory, pattern);
     const restored = cluster
       .root(leader)
       .send({ method: "POST", path: PATH, body: content })
@@ -219,20 +219,51 @@ test("S12: nodes that are killed while all data are replaced have the old ones o
     return isInTheMiddle;
   };
 
-  for (const [moment, folder, pattern, kills, expected] of [
-    ["its pieces are on their way", "log", /./, 1, ["now"]],
-    ["the new state is being made", "", /^state-\d+$/, 1, ["then"]],
-    ["the new state is put in place", "", /^state\.json\.new$/, 3, ["then"]],
+  for (const [moment, pattern, kills, expected] of [
+    ["the archive is on its way", /^restore-/, 1, ["now"]],
+    ["the leader switches", /^state\.json\.new$/, 1, ["then"]],
+    ["all nodes switch", /^state\.json\.new$/, 3, ["then"]],
   ] as const) {
     // On a busy machine this process may hear of the moment when it is over.
     do await writeAll("now");
-    while (!(await killAt(folder, pattern, kills)));
+    while (!(await killAt(pattern, kills)));
     t.diagnostic(`${kills} killed while ${moment}`);
     assert.deepEqual(await found(), expected);
   }
-  await writeAll("now");
-  (await upload(content)).expect(204);
-  assert.deepEqual(await found(), ["then"]);
+
+  await t.test("a restore succeeds although a standby is killed while it receives the archive", async () => {
+    await writeAll("now");
+    const [leader, [standby = leader]] = [await cluster.leader(), await cluster.followers()];
+    const killed = shown(standby.dataDirectory, /^restore-/).then(() => standby.end("SIGKILL"));
+    (await cluster.root(leader).send({ method: "POST", path: PATH, body: content })).expect(204);
+    await killed;
+    await standby.start();
+    await cluster.whole();
+    assert.deepEqual(await found(), ["then"]);
+  });
+
+  await t.test("a standby that has lost its copy of the archive fetches the restored state", async () => {
+    await writeAll("now");
+    const [leader, [standby = leader]] = [await cluster.leader(), await cluster.followers()];
+    const killed = shown(leader.dataDirectory, /^state\.json\.new$/).then(() => standby.end("SIGKILL"));
+    // The standby cannot switch, since it has no way to record its new state.
+    mkdirSync(join(standby.dataDirectory, "state.json.new"));
+    (await cluster.root(leader).send({ method: "POST", path: PATH, body: content })).expect(204);
+    await killed;
+    for (const name of readdirSync(standby.dataDirectory).filter((one) => /^restore-|\.new$/.test(one)))
+      rmSync(join(standby.dataDirectory, name), { recursive: true });
+    await standby.start();
+    await standby.printed(/this node lacks the snapshot that was restored/);
+    await cluster.whole();
+    assert.deepEqual(await found(), ["then"]);
+  });
+
+  await until("no node keeps a copy or a second state", () =>
+    cluster.nodes.every(
+      ({ dataDirectory }) =>
+        readdirSync(dataDirectory).filter((one) => /^(restore|state)-/.test(one)).length === 1,
+    ),
+  );
 });
 
 /** Resolves at the moment when such a file comes to be in a folder. */

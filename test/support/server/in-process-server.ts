@@ -10,7 +10,6 @@ import { assemble } from "#apps/server/request/assemble.ts";
 import type { AssembleOptions, ServerServices } from "#apps/server/request/server-services.ts";
 import { systemClock } from "#apps/server/system-clock.ts";
 import { createSharedMemory } from "#apps/server/threads/shared-memory.ts";
-import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { DEFAULT_LOCKOUT } from "#core/lockout/lockout-rule.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import { writeFirstMounts } from "#core/mounts/namespaces/first-mounts.ts";
@@ -124,7 +123,8 @@ function assembled(
       ...data,
       thread,
       mounts: parts.mounts,
-      peers: { members: new ClusterMembers(), freeze: () => frozen(node) },
+      peers: { freeze: () => frozen(node) },
+      delivery: { isPossible: false, allReadPlans: true } as never,
       assemble: (staged) => assemble({ ...options, thread: staged, archivePaths: [] }),
       openSeal: unavailable,
     });

@@ -23,7 +23,7 @@ function stagingWith(
       nextId: () => 1,
       monotonicMs: () => 0,
       pause: async () => {},
-      members: { allRead: () => true },
+      delivery: { isPossible: false, allReadPlans: true },
       ...more,
     } as never,
     "replaced",
@@ -85,7 +85,7 @@ for (const isCurrent of [true, false])
       for (const { key, value } of writes) if (key === PLAN_KEY) plan = value;
       return COMMITTED;
     };
-    const staging = await stagingWith(propose, undefined, { members: { allRead: () => isCurrent } });
+    const staging = await stagingWith(propose, undefined, { delivery: { allReadPlans: isCurrent } });
     await staging.putInPlace([]);
     assert.equal(plan !== undefined, isCurrent);
   });

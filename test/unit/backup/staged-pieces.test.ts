@@ -34,7 +34,7 @@ async function aLeader() {
         [...records.keys()].filter((key) => key.startsWith(prefix)).slice(0, limit),
     },
     status: { get: () => 0 },
-    members: { allRead: () => true },
+    delivery: { isPossible: false, allReadPlans: true },
     maxEntryBytes: 513,
     consensus: { propose: async (proposal: Proposal) => log.intercept?.(proposal) ?? commit(proposal) },
     nextId: () => 1,

@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Outcome, Proposal } from "#storage/consensus.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
@@ -68,7 +67,7 @@ async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome, b
     thread,
     dataDirectory,
     maxEntryBytes: 5000,
-    peers: { members: new ClusterMembers() },
+    delivery: { isPossible: false, allReadPlans: true },
     record: { nodeId: "n1" },
   } as unknown as ImportServiceOptions);
   return { service, status, thread, directory, files: () => readdirSync(dataDirectory) };

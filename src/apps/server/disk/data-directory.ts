@@ -47,7 +47,7 @@ export function createDataDirectory(path: string): void {
 const OWN_ENTRIES = [
   /^(log|reserve(-inodes)?|repair\.lock|state(-\d+|\.damaged)?)$/,
   /^((node|state|clock|routes|repair-peers)\.json|(node|node-next|listener-\d+(-ca)?)\.pem|saved-config|served-cluster)(\.new)?$/,
-  /^(loaded-\d+|missing-writes|replaced-state|former-member)-/,
+  /^(loaded-\d+|restore-\d+|missing-writes|replaced-state|former-member)-/,
   /^import(ed)?-[0-9a-f]{16}(\.|$)/,
 ];
 

@@ -1,7 +1,7 @@
 // Builds the core of one request thread, from the bottom up.
 
-import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
 import { ArchiveDelivery } from "#backup/archive-delivery.ts";
+import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
 import type { SnapshotPlaces } from "#backup/schedule/cluster-snapshots.ts";
 import { scheduledSnapshots } from "#backup/schedule/open-storage.ts";
@@ -194,7 +194,11 @@ export function createThreadCore(options: ThreadCoreOptions) {
 /** Adds the archive paths. Imports and loaded snapshots get separate cores. */
 function withArchives(
   { index, dataDirectory, maxEntryBytes, record, declaredSchedules }: RequestThreadData,
-  { snapshots, peers, delivery }: { snapshots: SnapshotService; peers: ClusterEndpoint; delivery: ArchiveDelivery },
+  {
+    snapshots,
+    peers,
+    delivery,
+  }: { snapshots: SnapshotService; peers: ClusterEndpoint; delivery: ArchiveDelivery },
   options: Omit<AssembleOptions, "archivePaths">,
 ): { readonly parts: ServerServices; readonly loaded: LoadedSnapshots; readonly places: SnapshotPlaces } {
   const { thread, members } = options;

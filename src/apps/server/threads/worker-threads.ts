@@ -6,6 +6,7 @@ import { extname } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { type MessagePort, type ResourceLimits, Worker } from "node:worker_threads";
 import { crc32 } from "node:zlib";
+import { HEAP_GROWTH } from "#lib/process/garbage-collector.ts";
 import { shareDirectorySlots } from "#storage/disk/directory-slots.ts";
 import { shareTurns } from "#storage/disk/in-turn.ts";
 import { COMPILE_EARLY } from "./compiler-pace.ts";
@@ -24,8 +25,7 @@ export const YOUNG_MEMORY = {
 } satisfies Record<string, ResourceLimits>;
 
 export const V8_SETTINGS = [
-  // V8 lets the old generation grow to four times its live objects. 25 % costs no more time than 40.
-  "--heap-growing-percent=25",
+  HEAP_GROWTH,
   // Otherwise V8 treats request objects as long-lived, which costs a quarter of a read's time.
   "--no-allocation-site-pretenuring",
   COMPILE_EARLY,

@@ -116,7 +116,7 @@ for (const [name, claim, planned, expected] of [
 ] as const)
   test(`a restore takes ${name}, and later writes follow it`, async (t) => {
     const { store, machine } = await before(t);
-    const plan = planWrite({ claim, others: "replaced", version: planned });
+    const plan = planWrite({ claim, others: "replaced", version: planned, isCopied: false });
     await machine.apply([entryOf(6, [{ key: CLAIM_KEY, value: utf8(CLAIM) }, plan])]);
     const after = await restored(t, store, entryOf(7, [switchWrite(CLAIM)]));
     await (await StateMachine.open(after)).apply([entryOf(8, [{ key: "logical/root/b", value: utf8("b") }])]);
