@@ -10,8 +10,8 @@ import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 
 const PATH = "/v1/sys/storage/raft/snapshot";
-/** Not for the state that is made of them. */
-const ROOM_FOR_PIECES_BYTES = 90 * 1024 * 1024;
+/** Not for the state that is built from it. */
+const ROOM_FOR_ARCHIVE_BYTES = 60 * 1024 * 1024;
 const WAITS = /\[ERROR\] raft: the disk cannot hold both the restored snapshot /;
 
 const parent = mkdtempSync(join(tmpdir(), "coffer-full-restore-"));
@@ -39,7 +39,7 @@ test("a node whose disk is too small for a restored snapshot lives on, starts, a
 
   const { bavail, bsize } = statfsSync(folder);
   const other = join(folder, "other");
-  spawnSync("fallocate", ["--length", String(bavail * bsize - ROOM_FOR_PIECES_BYTES), other]);
+  spawnSync("fallocate", ["--length", String(bavail * bsize - ROOM_FOR_ARCHIVE_BYTES), other]);
   const rejected = await root.send({ method: "POST", path: PATH, body: content });
   assert.equal(rejected.status, 423, rejected.text);
   assert.match(
