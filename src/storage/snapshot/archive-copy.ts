@@ -1,5 +1,5 @@
-// A node's copy of the state that a restore sends beside the log: a file that grows until the switch. Its name
-// has the version of the restore's plan, so a node can tell a finished restore from one that it has yet to see.
+// A node's copy of the state that a restore sends beside the log: a file that grows until the switch. Its
+// name has the version of the plan, so a node can tell a finished restore from one that it has yet to see.
 import { type FileHandle, open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { assert } from "#lib/base/assert.ts";

@@ -33,6 +33,7 @@ test("a restore succeeds if the leader changes after the data was replaced", asy
     thread: { ...TIME, barrier, transactor: { run }, logger: { warn: () => {} } } as never,
     effectsOwner: () => ({ originalDataId: () => undefined }) as never,
     peers,
+    delivery: {} as never,
     verifier: { forgeries: 0, genuine: [] },
   });
   await snapshots.restore(inChunks(validArchive), FORCED);
@@ -53,6 +54,7 @@ test("a restore discards its data if the caller loses access while it is replica
     thread: { barrier } as never,
     effectsOwner: () => ({}) as never,
     peers,
+    delivery: {} as never,
     verifier: { forgeries: 0, genuine: [] },
   });
   const authorizeAgain = (): never => {
@@ -69,6 +71,7 @@ function aService(thread: object, noteRestore = (): void => {}): SnapshotService
     thread: { ...TIME, ...thread } as never,
     effectsOwner: () => ({ originalDataId: () => "data", noteRestore }) as never,
     peers,
+    delivery: {} as never,
     verifier: { forgeries: 0, genuine: [] },
   });
 }
@@ -141,6 +144,7 @@ test("a restore undoes a clock accident", async (t) => {
     thread: thread as never,
     effectsOwner: () => ({}) as never,
     peers,
+    delivery: {} as never,
     verifier: { forgeries: 0, genuine: [] },
   }).restore(inChunks(validArchive), FORCED);
   const writes = putInPlace.mock.calls[0]?.arguments[1];

@@ -42,7 +42,7 @@ export class NodeFactory {
   readonly #changes: ChangeRingWriter;
   /** Of the newest node. */
   #statePort: LevelStatePort | undefined;
-  /** Of the state by which the copies of restores were last checked; `undefined`: a restore has changed it. */
+  /** The state's generation when outdated copies were last deleted; `undefined`: that is due again. */
   #sweptGeneration: number | undefined;
 
   constructor(options: NodeFactoryOptions) {

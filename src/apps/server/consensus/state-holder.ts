@@ -184,7 +184,7 @@ export class StateHolder {
     await notifyThreads(directory);
     await release(before.held);
     if (replaced === "keep") await keepDamagedState(dataDirectory, before.directory);
-    // Deleting gigabytes takes seconds, for which requests need not wait. The next start deletes what is left.
+    // Deleting gigabytes takes seconds, for which requests need not wait. The next start deletes the rest.
     else this.#removed = rm(before.directory, { recursive: true, force: true }).catch(() => {});
     return machine;
   }

@@ -17,7 +17,7 @@ export type PeerMethods = StateReaderMethods & {
   cancelPull(): void;
   /** A record of a restore has changed. */
   prepareRestore(): void;
-  /** Creates the state after an entry that restores an archive. @returns its directory, unless it lacks that */
+  /** Creates the state after a switch. @returns its directory; `undefined`: this node lacks the archive */
   restoreState(entry: RestoreEntry): Promise<string | undefined>;
 };
 

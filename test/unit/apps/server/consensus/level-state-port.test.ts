@@ -27,6 +27,7 @@ test("a state that is replaced while it is looked through ends nothing", async (
     return StateMachine.open(store);
   };
   const port = new LevelStatePort({
+    prepareRestore: () => {},
     disk: { room: aDiskRoom(), dataDirectory: folder },
     store: () => store,
     install: replace,
@@ -52,6 +53,7 @@ test("a store that is closed while it is looked through without haste ends nothi
   const failures: unknown[] = [];
   const reject = async (): Promise<never> => assert.fail("nothing replaces it");
   const port = new LevelStatePort({
+    prepareRestore: () => {},
     disk: { room: aDiskRoom(), dataDirectory: folder },
     store: () => store,
     install: reject,
