@@ -2,7 +2,7 @@
 // `state.json` names the one in use: replacing that file replaces the state atomically.
 
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { mkdir, rename, rm, utimes } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, utimes } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
 import { untruncatedName } from "#migrations/records/state-pointer.ts";
@@ -64,6 +64,13 @@ export async function keepDamagedState(dataDirectory: string, directory: string)
   await mkdir(directory, { recursive: true });
   await rename(directory, copy);
   await utimes(copy, new Date(), new Date());
+}
+
+/** One file at a time: `rm` would occupy the whole thread pool, on which the state in use depends. */
+export async function removeState(directory: string): Promise<void> {
+  const names = await readdir(directory).catch((): string[] => []);
+  for (const path of [...names.map((name) => join(directory, name)), directory])
+    await rm(path, { recursive: true, force: true });
 }
 
 /** Data of an unfinished import (import-service.ts). */

@@ -1,7 +1,7 @@
 // Writes a second state while the first is in use. It never takes the last space of the disk, which the log
 // and the state in use need.
 import { mkdirSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { removeState } from "../disk/state-directory.ts";
 import { LevelStore } from "./level-store.ts";
 
 const CACHE_BYTES = 1 << 20;
@@ -28,7 +28,7 @@ export async function writeSecondState<T>(
     await target.flush();
     return result;
   } catch (error) {
-    await rm(directory, { recursive: true, force: true });
+    await removeState(directory);
     throw error;
   }
 }

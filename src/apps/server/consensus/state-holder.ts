@@ -14,6 +14,7 @@ import {
   adoptStateDirectory,
   keepDamagedState,
   removeOtherStates,
+  removeState,
   requireNamedState,
   stateDirectory,
 } from "#storage/disk/state-directory.ts";
@@ -58,7 +59,6 @@ type Held =
 export class StateHolder {
   readonly #options: StateHolderOptions;
   #held: Held;
-  #removed: Promise<void> | undefined;
   /** Checks the tables as they were before opening; `undefined`: they cannot prove the state intact. */
   tables: TableSteps | undefined;
 
@@ -185,13 +185,13 @@ export class StateHolder {
     await release(before.held);
     if (replaced === "keep") await keepDamagedState(dataDirectory, before.directory);
     // Deleting gigabytes takes seconds, for which requests need not wait. The next start deletes the rest.
-    else this.#removed = rm(before.directory, { recursive: true, force: true }).catch(() => {});
+    else removeState(before.directory).catch(() => {});
     return machine;
   }
 
-  async close(): Promise<void> {
+  close(): Promise<void> {
     this.tables?.close();
-    await Promise.all([release(this.#held), this.#removed]);
+    return release(this.#held);
   }
 }
 
