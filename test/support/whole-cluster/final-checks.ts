@@ -4,11 +4,19 @@ import { type Actor, succeeded } from "./actor.ts";
 import type { Keys } from "./cluster.ts";
 import { type Call, type Exchange, field, get, type Interval, put, remove, text } from "./exchange.ts";
 import { checkHealth } from "./health-checks.ts";
+import { REJECTED } from "./models/fact.ts";
 import { bringUp, enterKeys, SERVES, untilAllVote } from "./operator.ts";
 import { checkRegisters } from "./stories/data.ts";
 import { FAULTS } from "./stories/faults.ts";
-import { enterShares, LEADER_CHANGES, moveLeadershipTo, pauseWork, stepDown } from "./stories/operations.ts";
-import { READ, recording, use, WRITE, watch } from "./stories/steps.ts";
+import {
+  enterShares,
+  LEADER_CHANGES,
+  moveLeadershipTo,
+  pauseWork,
+  rotateBothKeys,
+  stepDown,
+} from "./stories/operations.ts";
+import { createToken, READ, recording, untilUnknown, use, WRITE, watch } from "./stories/steps.ts";
 
 const SNAPSHOT = "sys/storage/raft/snapshot";
 const FINISHES = "background work finishes";
@@ -22,14 +30,13 @@ export async function checkHealedCluster(actor: Actor): Promise<void> {
   if ((await actor.send({ ...put("sys/seal"), token }, cluster.leader(random))).outcome === "succeeded")
     throw new Violation("forbidden requests fail", "any token seals the leader");
   await checkResumption(actor);
-  if (cluster.backend) {
-    await stallLeader(actor);
-    await loseLastEntry(actor, cluster.backend.records);
-  }
+  await stallLeader(actor);
+  if (cluster.backend) await loseLastEntry(actor, cluster.backend.records);
   await checkKeys(actor);
   await checkData(actor);
   await actor.onAllNodes((node) => actor.must(get("sys/conditions"), node));
   if (cluster.snapshot) await checkRestore(actor, cluster.snapshot);
+  if (cluster.settings.seal !== "shamir") await untilUnknown(actor, rotateBothKeys);
   if (!cluster.backend && random.chance(0.4)) await checkHealth(actor);
   cluster.secrecy.check();
 }
@@ -99,17 +106,25 @@ async function checkResumption(actor: Actor): Promise<void> {
   }
 }
 
-/** Its request threads keep running, so only the end of its lease stops their reads. */
+/** Its request threads keep running on an old state, from which they must answer nothing, whatever the method. */
 async function stallLeader(actor: Actor): Promise<void> {
   const { cluster, random } = actor;
-  await actor.must(READ);
+  const { id: token, fact } = await createToken(actor);
   const [stalled, secret] = [cluster.leader(random), watch(actor, get("kv1/stalled"))];
   actor.note(`stalls the consensus thread of ${stalled.name}`);
   stalled.process?.threads.find(({ name }) => name === "consensus-thread")?.stall(4000);
   await actor.pause(3000);
   const next = cluster.others(stalled).find(({ leads }) => leads);
-  await recording(actor, [[secret, true]], () => actor.send(put("kv1/stalled", { a: "1" }), next))();
-  await use(actor, secret, secret.call, stalled);
+  await Promise.all([
+    recording(actor, [[secret, true]], () => actor.send(put("kv1/stalled", { a: "1" }), next))(),
+    recording(actor, [[fact, REJECTED]], () => actor.send(put("auth/token/revoke", { token }), next))(),
+  ]);
+  await Promise.all([
+    use(actor, secret, secret.call, stalled),
+    use(actor, fact, { ...READ, token }, stalled),
+    use(actor, fact, { ...put("transit/random"), token }, stalled),
+    actor.pause(1000),
+  ]);
 }
 
 /**

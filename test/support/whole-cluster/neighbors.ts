@@ -1,4 +1,5 @@
 // Other systems that the nodes call: the API server of Kubernetes, and a storage backend that they share.
+import { basename } from "node:path";
 import { text } from "node:stream/consumers";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import { SimulatedStore } from "#test/shared-store/simulated-store.ts";
@@ -14,10 +15,11 @@ export const KUBERNETES_HOST = `http://${ADDRESS}:8080`;
 export const POD_NAMESPACE = "apps";
 
 export class KubernetesApi {
-  /** The name of each service account that exists, by its token. A name is also the UID. */
+  /** The UID of each service account that exists, by its name. */
   readonly accounts = new Map<string, string>();
-  /** Requests about these tokens fail. */
+  /** Token reviews fail for the accounts with these names. */
   readonly failing = new Set<string>();
+  readonly #tokens = new Map<string, { name: string; uid: string }>();
 
   constructor(network: Network) {
     const thread = new Process(new Machine(network, "kubernetes", ADDRESS)).main;
@@ -30,25 +32,30 @@ export class KubernetesApi {
     server.listen(8080, () => {});
   }
 
-  /** @returns its token */
+  /** Replaces an account of the same name. @returns its token */
   createAccount(name: string): string {
-    const claims = { "kubernetes.io": { namespace: POD_NAMESPACE, serviceaccount: { name, uid: name } } };
-    const parts = [{ alg: "RS256" }, claims, "signature"];
+    const serviceaccount = { name, uid: `uid-${this.#tokens.size}` };
+    const parts = [
+      { alg: "RS256" },
+      { "kubernetes.io": { namespace: POD_NAMESPACE, serviceaccount } },
+      "signature",
+    ];
     const token = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
-    this.accounts.set(token, name);
+    this.#tokens.set(token, serviceaccount);
+    this.accounts.set(name, serviceaccount.uid);
     return token;
   }
 
   #answer(path: string, body: string): [number, object] {
     if (body === "") {
-      const uid = this.accounts.values().find((name) => path.endsWith(`/${name}`));
+      const uid = this.accounts.get(basename(path));
       return uid ? [200, { metadata: { uid } }] : [404, { kind: "Status", reason: "NotFound" }];
     }
-    const { token } = JSON.parse(body).spec;
-    if (this.failing.has(token)) return [500, { message: "etcd is unavailable" }];
-    const uid = this.accounts.get(token);
-    const user = { uid, username: `system:serviceaccount:${POD_NAMESPACE}:${uid}` };
-    return [201, { status: uid ? { authenticated: true, user } : { authenticated: false } }];
+    const { name = "", uid } = this.#tokens.get(JSON.parse(body).spec.token) ?? {};
+    if (this.failing.has(name)) return [500, { message: "etcd is unavailable" }];
+    const user = { uid, username: `system:serviceaccount:${POD_NAMESPACE}:${name}` };
+    const exists = uid !== undefined && this.accounts.get(name) === uid;
+    return [201, { status: exists ? { authenticated: true, user } : { authenticated: false } }];
   }
 }
 

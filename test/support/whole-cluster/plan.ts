@@ -9,7 +9,7 @@ import { BACKEND_FAULTS, FAULTS, PEER_FAULTS, rollBackBackend } from "./stories/
 import { LOGIN_STORIES } from "./stories/logins.ts";
 import { LEADER_CHANGES, OPERATIONS, ROUTINES, saveSnapshot } from "./stories/operations.ts";
 import { RACES } from "./stories/races.ts";
-import { UnknownOutcome, use } from "./stories/steps.ts";
+import { untilUnknown, use } from "./stories/steps.ts";
 import { TOKEN_STORIES } from "./stories/tokens.ts";
 
 const TROUBLES: Readonly<Record<string, Story>> = {
@@ -23,16 +23,10 @@ const WORK: Readonly<Record<string, Story>> = {
   ...ROUTINES,
 };
 
-async function play(name: string, actor: Actor): Promise<void> {
+function play(name: string, actor: Actor): Promise<void> {
   const trouble = TROUBLES[name];
-  try {
-    await (trouble
-      ? actor.cluster.troubles.during(() => trouble(actor))
-      : (WORK[name] ?? saveSnapshot)(actor));
-  } catch (error) {
-    if (!(error instanceof UnknownOutcome)) throw error;
-    actor.note("ends after an unknown outcome");
-  }
+  if (!trouble) return untilUnknown(actor, WORK[name] ?? saveSnapshot);
+  return actor.cluster.troubles.during(() => untilUnknown(actor, trouble));
 }
 
 export interface Settings {

@@ -20,7 +20,7 @@ const ALL: Readonly<Record<string, AccountStory>> = { ...STORIES, ...NODE_FAULTS
 const SPAN_MS = 30_000;
 /** These lose statements or connections, which suspends most deadlines for minutes. */
 const DOUBTFUL = [
-  ...["late-renewal", "failed-shortening", "late-rotation", "lost-creation"],
+  ...["late-renewal", "failed-shortening", "late-rotation"],
   ...["database-outage", "database-rejects", "lossy-proxy"],
 ] as const satisfies Name[];
 
@@ -53,7 +53,8 @@ export function drawAccountPlan(seed: number): Plan {
     ...some(["restore", "restore", "work-pause"], 0.4),
     ...some(["interrupted-creation", "interrupted-creation", "interrupted-rotation"], 0.35),
     ...Array.from({ length: random.pick([0, 0, 1, 3]) }, () => random.pick(faults)),
-    ...(random.chance(0.4) ? some(DOUBTFUL, 0.5) : []),
+    // The default seeds take turns, so that a short search meets both kinds.
+    ...(seed % 4 === 0 ? ["lost-creation", ...some(DOUBTFUL, 0.5)] : []),
     ...some(["long-database-outage"], 0.04),
   ];
   const actions = names.map((name) => ({ name, atMs: random.between(0, SPAN_MS), seed: random.next() }));

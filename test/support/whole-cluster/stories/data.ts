@@ -20,6 +20,7 @@ import {
   probe,
   recording,
   refuse,
+  shuffled,
   use,
   WRITE,
   watch,
@@ -31,7 +32,8 @@ const SURVIVES = "acknowledged data survives";
 const KEYS = ["kv1/a", "kv2/data/b", "kv2/data/c"] as const;
 const USER_POLICY = policyOf({
   ...{ [FIXED_SECRET]: "read", [WRITE.path]: "create update", "kv2/data/counted-*": "create update" },
-  ...{ "+/creds/*": "update", "transit/sign/*": "update", "auth/token/create": "update" },
+  ...{ "+/creds/*": "update", "auth/token/create": "update" },
+  ...{ "transit/sign/*": "update", "transit/random": "update" },
 });
 const KEPT_VERSIONS = 3;
 
@@ -150,17 +152,8 @@ async function useVersions(actor: Actor): Promise<void> {
     actor,
     put(mount === name ? `${name}/config` : metadata, { max_versions: KEPT_VERSIONS, cas_required: true }),
   );
-  const middle = [write, deletion, destruction, undeletion, write].map((next) => ({
-    next,
-    order: random.next(),
-  }));
-  const order = [
-    write,
-    write,
-    deletion,
-    undeletion,
-    ...middle.sort((a, b) => a.order - b.order).map(({ next }) => next),
-  ];
+  const middle = shuffled(actor, [write, deletion, destruction, undeletion, write]);
+  const order = [write, write, deletion, undeletion, ...middle];
   for (const [step, next] of [...order, ...(random.chance(0.4) ? [purge, write] : [])].entries()) {
     const before = predict();
     const call = next(step);

@@ -16,7 +16,9 @@ import {
   race,
   recording,
   refuse,
+  shuffled,
   tokenOf,
+  untilUnknown,
   use,
   WRITE,
   watch,
@@ -100,10 +102,12 @@ export const LOGIN_STORIES: Readonly<Record<string, Story>> = {
   },
   async "auth-disabled"(actor) {
     const method = await enableAuth(actor);
-    const { login, created } = await createRole(actor, actor.name, LASTING);
+    const { role, login, created } = await createRole(actor, actor.name, { ...LASTING, token_type: "batch" });
     const needs = [method];
     const secretId = watch(actor, login, { needs }).begins(created);
     const tokens = [tokenOf(actor, await change(actor, login), HOUR_SECONDS, { needs })];
+    await change(actor, put(role, { token_type: "service" }));
+    tokens.push(tokenOf(actor, await change(actor, login), HOUR_SECONDS, { needs }));
     await probe(actor, ...tokens.map(({ fact }) => fact));
     await aim(actor, 0.7);
     const [, late] = await Promise.all([
@@ -120,16 +124,21 @@ export const LOGIN_STORIES: Readonly<Record<string, Story>> = {
   },
   async "pod-login"(actor) {
     const { kubernetes } = actor.cluster;
-    const login = await podLogin(actor, LASTING);
-    const { jwt } = login.body as { jwt: string };
-    const { id, fact } = tokenOf(actor, await change(actor, login), HOUR_SECONDS);
+    const first = await podLogin(actor, LASTING);
+    const recreate = (): Call => loginOfPod(actor, kubernetes.createAccount(actor.name));
+    const logIn = async (login: Call, withdrawal: () => unknown): Promise<void> => {
+      const { id, fact } = tokenOf(actor, await change(actor, login), HOUR_SECONDS);
+      await withdrawal();
+      await refuse(actor, login, { ...put("auth/token/renew-self"), token: id });
+      await probe(actor, fact);
+    };
     await refuse(actor, loginOfPod(actor, kubernetes.createAccount(`${actor.name}-unbound`)));
-    if (actor.random.chance(0.3)) await change(actor, remove(`auth/kubernetes/role/${actor.name}`));
-    else kubernetes.accounts.delete(jwt);
-    await refuse(actor, login, { ...put("auth/token/renew-self"), token: id });
-    await probe(actor, fact);
-    kubernetes.failing.add(jwt);
-    await refuse(actor, login);
+    await logIn(first, recreate);
+    await logIn(recreate(), () => kubernetes.accounts.delete(actor.name));
+    kubernetes.failing.add(actor.name);
+    await untilUnknown(actor, () => refuse(actor, recreate()));
+    kubernetes.failing.delete(actor.name);
+    await logIn(recreate(), () => change(actor, remove(`auth/kubernetes/role/${actor.name}`)));
   },
   async "policy-change"(actor) {
     const path = `sys/policies/acl/${actor.name}`;
@@ -143,10 +152,12 @@ export const LOGIN_STORIES: Readonly<Record<string, Story>> = {
       put(path, policyOf({ other: "read" })),
       remove(path),
     ] as const;
-    await withdraw(actor, actor.random.pick(denials), policy, fact);
-    if (actor.random.chance(0.6)) return;
-    await allow();
-    await probe(actor, fact);
+    for (const denial of shuffled(actor, denials)) {
+      await withdraw(actor, denial, policy, fact);
+      await allow();
+    }
+    if (actor.random.chance(0.6)) await withdraw(actor, actor.random.pick(denials), policy, fact);
+    else await probe(actor, fact);
   },
   async "policy-rules"(actor) {
     const [name, folder] = [actor.name, `kv1/${actor.name}`];
@@ -186,14 +197,20 @@ export const LOGIN_STORIES: Readonly<Record<string, Story>> = {
     const grant = new Fact(`the group ${actor.name}`);
     const { fact } = tokenOf(actor, login, HOUR_SECONDS, { needs: [grant] });
     await use(actor, fact);
-    await change(actor, put(group, { policies: ["user"], member_entity_ids: [id] }), [grant, true]);
-    const withdrawal = actor.random.pick([
+    const allow = () =>
+      change(actor, put(group, { policies: ["user"], member_entity_ids: [id] }), [grant, true]);
+    const withdrawals = [
       put(group, { member_entity_ids: [] }),
       put(group, { policies: ["other"] }),
       remove(group),
-      put(`identity/entity/id/${id}`, { disabled: true }),
-    ] as const);
-    await withdraw(actor, withdrawal, grant, fact);
+    ];
+    for (const withdrawal of shuffled(actor, withdrawals)) {
+      await allow();
+      await withdraw(actor, withdrawal, grant, fact);
+    }
+    if (actor.random.chance(0.5)) return;
+    await allow();
+    await withdraw(actor, put(`identity/entity/id/${id}`, { disabled: true }), grant, fact);
   },
   async namespace(actor) {
     const inside = (call: Call): Call => ({ ...call, headers: { "X-Vault-Namespace": actor.name } });

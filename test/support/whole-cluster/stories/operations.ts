@@ -10,7 +10,7 @@ import type { Node } from "../node.ts";
 import { bringUp, enterKeys, KEY_COUNTS, SERVES, untilAllVote, withNodeDown } from "../operator.ts";
 import { LOG_DIRECTORY } from "../platform/file-system.ts";
 import { LEADER_FAULTS, losePowerSoon, victim } from "./faults.ts";
-import { change, READ, WRITE } from "./steps.ts";
+import { change, READ, WRITE, withSlowDisks } from "./steps.ts";
 
 const HAS_EFFECT = "an operator's action has its effect";
 
@@ -114,7 +114,7 @@ async function seal(actor: Actor): Promise<void> {
 }
 
 /** Each of several concurrent rotations adds a key. Reads the key's term from the disks, below the barrier. */
-async function rotateKey(actor: Actor): Promise<void> {
+async function rotateKey(actor: Actor, beside?: () => Promise<unknown>): Promise<void> {
   const termOfNewRecord = async (name: string): Promise<number> => {
     await change(actor, put(`kv1/${name}`, { a: "1" }));
     const records = actor.cluster.nodes.flatMap(({ records }) => [...records]);
@@ -122,11 +122,18 @@ async function rotateKey(actor: Actor): Promise<void> {
     return (stored && recordTerm(decodeStored(stored).value)) ?? Number.NaN;
   };
   const before = await termOfNewRecord(`${actor.name}-before`);
-  const rotations = await Promise.all([1, 2, 3].map(() => change(actor, put("sys/rotate"))));
+  const rotations = [1, 2, 3].map(() => change(actor, put("sys/rotate")));
+  await Promise.all([...rotations, beside?.()]);
   if (actor.random.chance(0.5)) await actor.pause(0, 3000);
   const added = (await termOfNewRecord(`${actor.name}-after`)) - before;
   if (added < rotations.length)
     throw new Violation(HAS_EFFECT, `${rotations.length} rotations by ${actor.name} add ${added} keys`);
+}
+
+/** A new root key encrypts the keyring again, while other keys are being added to it. */
+export function rotateBothKeys(actor: Actor): Promise<void> {
+  const rotateRoot = () => actor.pause(20, 40).then(() => actor.send(put("sys/rotate/root")));
+  return withSlowDisks(actor, () => rotateKey(actor, rotateRoot));
 }
 
 async function switchAuditDevice(actor: Actor, name: string): Promise<void> {

@@ -5,7 +5,7 @@ import type { Story } from "../actor.ts";
 import { get, put, text } from "../exchange.ts";
 import { REJECTED } from "../models/fact.ts";
 import { SERVES } from "../operator.ts";
-import { change, createToken, policyOf, READ, recording, use, watch } from "./steps.ts";
+import { change, createToken, policyOf, READ, recording, use, watch, withSlowDisks } from "./steps.ts";
 
 export const RACES: Readonly<Record<string, Story>> = {
   /** A read must not share the leader's confirmation with one that began before a change. */
@@ -29,6 +29,11 @@ export const RACES: Readonly<Record<string, Story>> = {
       await overlap().then(end);
     }
   },
+  /** All requests find the token valid before the first one has committed its use. */
+  async "shared-last-use"(actor) {
+    const { fact } = await createToken(actor, { num_uses: 1 }, { uses: 1 });
+    await withSlowDisks(actor, () => actor.onAllNodes((node) => use(actor, fact, fact.call, node)));
+  },
   /**
    * A write arrives while the withdrawal of its access is being committed. Clients can rarely see which
    * commit came first, so this compares the versions of the records, which are indexes of the log.
@@ -39,12 +44,12 @@ export const RACES: Readonly<Record<string, Story>> = {
     await change(actor, put(policy, policyOf({ [path]: "create" })));
     const token = text(await actor.put("auth/token/create", { policies: [name] }), "auth.client_token");
     const leader = cluster.leader(random);
-    for (const { machine } of cluster.nodes) machine.diskMs += 80;
-    const [withdrawn, written] = await Promise.all([
-      actor.send(put(policy, policyOf({ other: "read" })), leader),
-      actor.pause(10, 30).then(() => actor.send({ ...put(path, { a: "1" }), token }, leader)),
-    ]);
-    for (const { machine } of cluster.nodes) machine.diskMs -= 80;
+    const [withdrawn, written] = await withSlowDisks(actor, () =>
+      Promise.all([
+        actor.send(put(policy, policyOf({ other: "read" })), leader),
+        actor.pause(10, 30).then(() => actor.send({ ...put(path, { a: "1" }), token }, leader)),
+      ]),
+    );
     if (withdrawn.outcome !== "succeeded" || written.outcome !== "succeeded") return;
     await actor.put(`kv1/${name}-last`, { a: "1" });
     await actor.until(SERVES, "a node to store both records", async () =>

@@ -1,6 +1,6 @@
 // Steps that the stories share. Each change names the facts that it affects, and all nodes must then show them.
 import { Violation } from "#test/simulation/world/violation.ts";
-import { type Actor, succeeded } from "../actor.ts";
+import { type Actor, type Story, succeeded } from "../actor.ts";
 import { type Call, type Exchange, field, get, put, text } from "../exchange.ts";
 import { Fact, type FactOptions, REJECTED } from "../models/fact.ts";
 import type { Node } from "../node.ts";
@@ -15,7 +15,16 @@ export const HOUR_SECONDS = 3600;
 const AIM_MS = 3500;
 
 /** Ends a story that cannot know the cluster's state. Its facts are still checked. */
-export class UnknownOutcome extends Error {}
+class UnknownOutcome extends Error {}
+
+export async function untilUnknown(actor: Actor, story: Story): Promise<void> {
+  try {
+    await story(actor);
+  } catch (error) {
+    if (!(error instanceof UnknownOutcome)) throw error;
+    actor.note("ends after an unknown outcome");
+  }
+}
 
 export type Effect = readonly [Fact, unknown];
 
@@ -118,6 +127,14 @@ function touch({ cluster: { facts } }: Actor, changed: readonly Fact[]): void {
   for (const fact of changed) if (facts.delete(fact)) facts.add(fact);
 }
 
+/** Requests that `work` sends overlap, because each commit takes long. */
+export function withSlowDisks<T>({ cluster }: Actor, work: () => Promise<T>): Promise<T> {
+  for (const { machine } of cluster.nodes) machine.diskMs += 80;
+  return work().finally(() => {
+    for (const { machine } of cluster.nodes) machine.diskMs -= 80;
+  });
+}
+
 /** For requests that nothing allows. @throws Violation */
 export async function refuse(actor: Actor, ...calls: readonly Call[]): Promise<void> {
   for (const { outcome, summary } of await Promise.all(calls.map((call) => actor.send(call)))) {
@@ -171,6 +188,12 @@ export async function createToken(
 export function expectDeletion(actor: Actor, call: Call): void {
   const what = `${call.path} ${JSON.stringify(call.body ?? "")}`;
   actor.cluster.leftovers.set(what, async () => (await actor.send(call)).outcome === "rejected");
+}
+
+/** A story tries each variant, and may end early. */
+export function shuffled<T>({ random }: Actor, items: readonly T[]): T[] {
+  const drawn = items.map((item) => ({ item, order: random.next() }));
+  return drawn.sort((a, b) => a.order - b.order).map(({ item }) => item);
 }
 
 export function policyOf(rules: Readonly<Record<string, string>>): { policy: string } {
