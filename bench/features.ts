@@ -1,7 +1,7 @@
 // Times every feature for one client, on servers with TLS and a file audit device. Prints each median as a
 // multiple of the faster other program's, worst first.
 //
-// `npm run bench -- features [COMMIT or PROGRAM …] [--cli] [--standby] [--only REGEX] [--seed 1] [--seconds 1]
+// `npm run bench -- features [COMMIT or PROGRAM …] [--cli] [--standby] [--only REGEX] [--seed 1] [--seconds 0.7]
 // [--quick] [--json FILE] [--directory D]`
 //
 // The programs take turns, one operation at a time, for about `--seconds` per row. The first third warms up.
@@ -22,10 +22,20 @@ import { SYSTEM_ROWS } from "./features/system-rows.ts";
 import { takeTurns } from "./features/take-turns.ts";
 import { finishReport } from "./report/finish-report.ts";
 import { newReport } from "./report/report.ts";
+import { figureText } from "./report/report-text.ts";
 
 const others: string[] = [];
 const options = readOptions(
-  { cli: false, standby: false, only: "", seed: 1, seconds: 1, quick: false, json: "", directory: tmpdir() },
+  {
+    cli: false,
+    standby: false,
+    only: "",
+    seed: 1,
+    seconds: 0.7,
+    quick: false,
+    json: "",
+    directory: tmpdir(),
+  },
   others,
 );
 const only = new RegExp(options.only);
@@ -48,8 +58,11 @@ try {
   }
   const plan = options.quick ? { ms: 0, minRounds: 1 } : { ms: options.seconds * 1000, minRounds: 9 };
   for (const [name, row] of rows) {
-    console.error(name);
-    const [ms, ...theirs] = await takeTurns(sessions, row, { ...plan, seed: `${options.seed} ${name}` });
+    const [ms, ...theirs] = await takeTurns(sessions, row, {
+      ...plan,
+      seed: `${options.seed} ${name}`,
+    }).catch(fail);
+    console.error(`${name}: ${[ms, ...theirs].map(figureText).join(", ")} ms`);
     if (ms === undefined) continue;
     const named = theirs.map((their, at) => [`${basename(others[at] ?? "")}Ms`, their ?? Number.NaN]);
     const known = theirs.filter((their) => their !== undefined);
@@ -66,4 +79,11 @@ function installed(launcher: string): string {
   // The launcher refreshes the bundle that the image gets.
   execFileSync(launcher, ["version"]);
   return layOutImage(join(scratch, "image"));
+}
+
+/** The other rows still run. */
+function fail(error: unknown): never[] {
+  console.error(error);
+  process.exitCode = 1;
+  return [];
 }

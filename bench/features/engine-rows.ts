@@ -7,8 +7,9 @@ import { directory, requireInstalled } from "./counterparts.ts";
 import { BYTES, counts, type Operation, type Row, sized, times } from "./row.ts";
 import type { Session } from "./session.ts";
 
+// By default, OpenBao accepts 1,000 strings in a request.
 const KEYS = counts(4, 400, "keys");
-const ITEMS = counts(5, 500, "items");
+const ITEMS = counts(5, 400, "items");
 
 const oneValue = (s: Session, size: number): object => ({ value: s.text(size) });
 const manyKeys = (s: Session, count: number): object =>
