@@ -6,8 +6,8 @@ import { SET_ASIDE, type WorkGuard } from "../state/work-guard.ts";
 import type { DueWork, WorkSource } from "../state/work-source.ts";
 import { QueueRunner, type QueueRunnerOptions } from "./queue-runner.ts";
 
-/** Changes that follow each other quickly are handled together. */
-const GATHER_MS = 10;
+/** Between the starts of two rounds, so that changes in quick succession are handled together. */
+const MIN_INTERVAL_MS = 10;
 
 type RunnerThread = Pick<CoreThread, "cache" | "logger" | "monotonicMs" | "pause">;
 
@@ -35,12 +35,13 @@ export class WorkRunner<T extends DueWork = DueWork> extends LeaderTask {
     const options = { ...this.#thread, source, guard, signal, wake: (atMs: number) => this.#wake(atMs) };
     const queues = new Map<string, QueueRunner<T>>();
     for (let isFirst = true; !signal.aborted; isFirst = false) {
-      this.#dueAtMs = monotonicMs() + source.everyMs;
+      const startedAtMs = monotonicMs();
+      this.#dueAtMs = startedAtMs + source.everyMs;
       await this.#round(queues, options, isFirst).catch((error: unknown) => {
         if (isFailure(error, signal))
           logger.warn(`cannot look for ${source.name}; will retry`, { error: String(error) });
       });
-      await this.#rest(signal);
+      await this.#rest(startedAtMs + MIN_INTERVAL_MS, signal);
     }
     await Promise.all(queues.values().map((queue) => queue.finished()));
   }
@@ -65,7 +66,7 @@ export class WorkRunner<T extends DueWork = DueWork> extends LeaderTask {
     this.#resting?.abort(PAUSE_ABORTED);
   }
 
-  async #rest(signal: AbortSignal): Promise<void> {
+  async #rest(earliestMs: number, signal: AbortSignal): Promise<void> {
     const { cache, monotonicMs, pause } = this.#thread;
     if (!this.#source.watches) return pause(this.#source.everyMs, signal);
     const stop = (): void => this.#resting?.abort(PAUSE_ABORTED);
@@ -75,6 +76,7 @@ export class WorkRunner<T extends DueWork = DueWork> extends LeaderTask {
       await cache.changedWithin(this.#dueAtMs - monotonicMs(), pause, this.#resting.signal);
     }
     signal.removeEventListener("abort", stop);
-    await pause(GATHER_MS, signal);
+    const leftMs = earliestMs - monotonicMs();
+    if (leftMs > 0) await pause(leftMs, signal);
   }
 }

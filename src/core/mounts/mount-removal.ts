@@ -181,7 +181,6 @@ export class MountRemoval implements JobKind<Removal> {
     for (const belonging of this.#options.belongings) {
       if (!(await belonging.removeSome(transaction, namespace, uuid))) return state;
     }
-    let left = BATCH;
     const prefixes = [
       storageKey("logical", namespace, `${uuid}/`),
       storageKey("settings", namespace, `${uuid}/`),
@@ -191,13 +190,8 @@ export class MountRemoval implements JobKind<Removal> {
             storageKey("outside", namespace, `${part}/${accessor}/`),
           )),
     ];
-    for (const prefix of prefixes) {
-      const keys = await transaction.keys(prefix, left);
-      if (!deleteSome(transaction, keys)) return state;
-      left -= keys.length;
-      if (left === 0) return state;
-    }
-    return undefined;
+    const keys = (await Promise.all(prefixes.map((prefix) => transaction.keys(prefix, BATCH)))).flat();
+    return deleteSome(transaction, keys.slice(0, BATCH)) && keys.length < BATCH ? undefined : state;
   }
 
   async #keepIfUsed(transaction: Transaction, namespace: string, entry: MountEntry): Promise<boolean> {

@@ -1,7 +1,8 @@
-import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Pause } from "#lib/base/clock.ts";
 
-const CHECKS: Backoff = { firstMs: 2, maxMs: 100 };
+/** Slower than doubling, because a client waits for the check that follows the end. */
+const GROWTH = 1.3;
+const MAX_PAUSE_MS = 100;
 
 export interface Patience {
   readonly pause: Pause;
@@ -15,7 +16,7 @@ export async function waitUntil(
 ): Promise<boolean> {
   for (let check = 1; !(await isOver()); check++) {
     if (leftMs() <= 0) return false;
-    await pause(backoffMs(check, CHECKS));
+    await pause(Math.min(Math.floor(GROWTH ** check), MAX_PAUSE_MS));
   }
   return true;
 }
