@@ -188,6 +188,8 @@ export class LevelDatabase implements IteratorSource {
         ...(walk.before !== undefined && { lt: walk.before }),
         limit: walk.limit ?? Number.POSITIVE_INFINITY,
         values: !walk.isKeysOnly,
+        // The binding creates a value even then, and an empty buffer costs more than its key.
+        ...(walk.isKeysOnly && { valueEncoding: "utf8" }),
         reverse: walk.isReverse === true,
         snapshot,
         fillCache: false,

@@ -91,12 +91,12 @@ export async function childrenOf(source: IteratorSource, range: ChildRange): Pro
   try {
     if (range.after !== undefined) iterator.seek(behind(prefix, range.after));
     while (names.length < limit) {
-      const page = await iterator.nextv(ahead);
+      const page = await iterator.nextv(Math.min(ahead, Math.max(limit - names.length, MIN_AHEAD)));
       if (page.length === 0) break;
       const folder = takeNames(page, prefix, { names, limit });
       if (folder !== undefined) iterator.seek(behind(prefix, folder));
       // Each page costs a round trip to another thread, so a long flat list uses larger pages.
-      ahead = folder === undefined ? Math.min(2 * ahead, MAX_AHEAD) : MIN_AHEAD;
+      ahead = folder === undefined ? Math.min(4 * ahead, MAX_AHEAD) : MIN_AHEAD;
     }
   } finally {
     await iterator.close();
