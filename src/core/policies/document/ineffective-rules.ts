@@ -39,7 +39,7 @@ const UNSUPPORTED_PATHS: readonly RegExp[] = [
 
 export function problemsOf(rules: readonly Rule[]): RuleProblem[] {
   const broaderRule = broaderRuleAmong(rules);
-  const related = new PolicyDenies(rules.filter(({ pattern }) => !mistakeIn(pattern)).map(asWritten));
+  let related: PolicyDenies | undefined;
   return rules.flatMap((rule) => {
     const { line, pattern } = rule;
     const mistake = mistakeIn(pattern);
@@ -48,6 +48,7 @@ export function problemsOf(rules: readonly Rule[]): RuleProblem[] {
       const restricts = !grantsSomething(rule.capabilities) || rule.constraints !== undefined;
       problems.unshift([mistake, restricts || broaderRule(rule, covers) !== undefined]);
     } else if (patternText(pattern).includes("+")) {
+      related ??= new PolicyDenies(rules.filter((one) => !mistakeIn(one.pattern)).map(asWritten));
       const hiding = rule.capabilities === DENY ? undefined : broaderRule(rule, hides);
       const reason = hiding
         ? !related.isException(asWritten(rule)) && hiddenBy(hiding)

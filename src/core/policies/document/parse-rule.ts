@@ -17,9 +17,13 @@ export function parseRule(block: HclBlock): Rule {
   if ("fault" in read) throw rejectPolicy(`${subject}: ${read.fault}`, block.position.line);
   const reader = new HclReader(block.object);
   const { capabilities, eventTypes } = readCapabilities(reader, subject);
-  const constraints = parseConstraints(reader, subject, capabilities);
-  rejecting(`${subject}: comment`, () => reader.text("comment"));
-  rejectUnknownKeys(reader, subject);
+  let constraints: Constraints | undefined;
+  // Most rules have nothing but capabilities.
+  if (reader.unread().length > 0) {
+    constraints = parseConstraints(reader, subject, capabilities);
+    rejecting(`${subject}: comment`, () => reader.text("comment"));
+    rejectUnknownKeys(reader, subject);
+  }
   return {
     line: block.position.line,
     pattern: read.pattern,
