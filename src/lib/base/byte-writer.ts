@@ -119,7 +119,8 @@ export class ByteWriter {
     const at = this.#length;
     this.#length = at + count;
     if (this.#length > this.#bytes.length) {
-      const larger = new Uint8Array(Math.max(this.#bytes.length * 2, this.#length));
+      // The bytes that follow a large value must not cause another copy.
+      const larger = new Uint8Array(this.#bytes.length + this.#length);
       larger.set(this.#bytes.subarray(0, at));
       // The written bytes may be secret.
       this.#bytes.fill(0, 0, at);

@@ -34,7 +34,8 @@ class GatheredBytes {
 
   /** @param expected the byte count; 0 if unknown */
   constructor(expected: number) {
-    this.#buffer = expected > 0 ? new Uint8Array(expected) : NOTHING;
+    // Like the chunks, a Buffer: it searches many times faster than a Uint8Array.
+    this.#buffer = expected > 0 ? Buffer.allocUnsafeSlow(expected) : NOTHING;
   }
 
   get length(): number {
@@ -53,7 +54,7 @@ class GatheredBytes {
       return;
     }
     if (this.#length > this.#buffer.length) {
-      const larger = new Uint8Array(Math.max(this.#length, this.#buffer.length * 2, MIN_BUFFER_BYTES));
+      const larger = Buffer.alloc(Math.max(this.#length, this.#buffer.length * 2, MIN_BUFFER_BYTES));
       larger.set(this.#buffer.subarray(0, before));
       this.#buffer = larger;
     }

@@ -18,6 +18,7 @@ const SPACE = 0x20;
 const MINUS = 0x2d;
 const ZERO = 0x30;
 const NINE = 0x39;
+const LONG_BYTES = 4096;
 
 interface Frame {
   isObject: boolean;
@@ -39,7 +40,10 @@ export class RawJsonText {
 
   /** @param isClear the value belongs to a name that the mount exempts */
   constructor(json: RawJson, rules: DataRules, isClear: boolean) {
-    this.#bytes = json.bytes;
+    const { bytes } = json;
+    // A Buffer searches many times faster than a Uint8Array.
+    this.#bytes =
+      bytes.length > LONG_BYTES ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length) : bytes;
     this.#rules = rules;
     this.#keepsNumbers = json instanceof MetadataJson;
     this.#isClear = isClear;

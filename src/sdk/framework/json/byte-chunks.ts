@@ -2,6 +2,8 @@
 import type { Pause } from "../time-slices.ts";
 
 const CHUNK_LENGTH = 64 * 1024;
+/** Resizable memory comes fresh from the kernel, which is slow. This much is left to the garbage collector. */
+const MAX_COLLECTED_BYTES = 1024 * 1024;
 
 export class ByteChunks {
   #chunks: Uint8Array[] = [];
@@ -70,7 +72,8 @@ export class ByteChunks {
   }
 
   #allocate(length: number): Buffer {
-    if (length < CHUNK_LENGTH) return Buffer.allocUnsafe(length);
+    if (length < CHUNK_LENGTH || this.#bytes + length <= MAX_COLLECTED_BYTES)
+      return Buffer.allocUnsafe(length);
     const memory = new ArrayBuffer(length, { maxByteLength: length });
     const chunk = Buffer.from(memory, 0, length);
     this.#owned.set(chunk, memory);

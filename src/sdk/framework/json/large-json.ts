@@ -1,6 +1,6 @@
 // Encodes large JSON values in time slices, for responses and their audit entries.
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
-import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Pause } from "../time-slices.ts";
 import type { ByteChunks } from "./byte-chunks.ts";
@@ -84,22 +84,27 @@ export class LargeJson {
   ): Promise<void> {
     let separator = first;
     for (const name of names) {
-      await this.#pause();
       const value = read(name);
       if (value === undefined) continue;
       this.#output.add(`${separator}${JSON.stringify(name)}:`);
       separator = ",";
-      await this.value(value, name);
+      const waiting = this.#valueThenPause(value, name);
+      if (waiting) await waiting;
     }
+  }
+
+  /** An `await` for each small value would cost as much as writing it. */
+  #valueThenPause(value: JsonValue, name: string | undefined): MaybePromise<void> {
+    return andThen(this.value(value, name), this.#pause);
   }
 
   async #list(items: readonly JsonValue[], name: string | undefined): Promise<void> {
     let separator = "[";
     for (const item of items) {
-      await this.#pause();
       this.#output.add(separator);
       separator = ",";
-      await this.value(item, name);
+      const waiting = this.#valueThenPause(item, name);
+      if (waiting) await waiting;
     }
     this.#output.add("]");
   }
