@@ -15,7 +15,7 @@ import {
   type StateStore,
   type StateWrite,
 } from "../state/applied-state.ts";
-import { withSlotBefore } from "../state/recent-ids.ts";
+import { slotKey, withSlotBefore } from "../state/recent-ids.ts";
 import { RESTORED_KEY, restoredWrite } from "../state/restored-mark.ts";
 import { REWIND_KEY, rewindOf } from "../state/rewind-mark.ts";
 import { SetHash } from "../state/set-hash.ts";
@@ -118,11 +118,24 @@ export class RestoredState {
       expiring: this.#expiring,
     });
     await this.#write([{ key: APPLIED_STATE_KEY, value }]);
-    const machine = await StateMachine.open(this.#target);
+    const machine = await this.#machineFor(entry.index);
     const logTimeMs = Math.min(payload.logTimeMs, latestMs);
     await machine.apply([{ ...entry, payload: { ...payload, logTimeMs } }]);
     await this.#write([restoredWrite(entry.index), ...(rewind ? [{ key: REWIND_KEY, value: rewind }] : [])]);
     await this.#target.flush();
+  }
+
+  /** Of the recent IDs, it has only the one that the entry pushes out: loading all lengthens the pause. */
+  #machineFor(index: number): Promise<StateMachine> {
+    const target = this.#target;
+    const slot = target.getRaw(slotKey(index));
+    return StateMachine.open({
+      getRaw: (key) => target.getRaw(key),
+      write: (batch) => target.write(batch),
+      async *rawPages() {
+        if (slot) yield [[slotKey(index), slot]];
+      },
+    });
   }
 
   async #write(writes: readonly StateWrite[]): Promise<void> {

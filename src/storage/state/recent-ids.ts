@@ -90,9 +90,12 @@ export class RecentIds {
 
   /** The record that makes `remember` durable. */
   write(slot: Slot): StateWrite {
-    const key = PREFIX + (slot.index % this.#size).toString(16).padStart(4, "0");
-    return { key, value: encodeSlot(slot) };
+    return { key: slotKey(slot.index, this.#size), value: encodeSlot(slot) };
   }
+}
+
+export function slotKey(index: number, size = RECENT_IDS): string {
+  return PREFIX + (index % size).toString(16).padStart(4, "0");
 }
 
 /**
@@ -102,7 +105,7 @@ export class RecentIds {
 export function withSlotBefore(key: string, bytes: Uint8Array, latestMs: number): Uint8Array {
   if (!key.startsWith(PREFIX)) return bytes;
   const slot = decodeRecord(key, bytes, decodeSlot);
-  return encodeSlot({ ...slot, logTimeMs: Math.min(slot.logTimeMs, latestMs) });
+  return slot.logTimeMs > latestMs ? encodeSlot({ ...slot, logTimeMs: latestMs }) : bytes;
 }
 
 function encodeSlot({ index, logTimeMs, id }: Slot): Uint8Array {

@@ -147,6 +147,16 @@ test("after a restore that sets log time back, the state has no later time", asy
   assert.deepEqual([machine.applied.logTimeMs, machine.rewind, kind], [2000, time, "new"]);
 });
 
+test("a restore forgets the proposal whose slot it takes, and does not take it for a new one", async (t) => {
+  const { store, machine } = await before(t);
+  const pushedOut = entryOf(6, []);
+  stampLogTime(pushedOut.data, 9);
+  const others = Array.from({ length: 65_535 }, (_, at) => ({ index: 7 + at, term: 2, data: undefined }));
+  await machine.apply([pushedOut, ...others]);
+  const after = await StateMachine.open(await restored(t, store, entryOf(65_542, [switchWrite(CLAIM)])));
+  assert.equal(after.recall({ origin: 1, sequence: 6, sentAtMs: 5 }).kind, "forgotten");
+});
+
 test("an archive with two restore tickets restores to an intact state with the last one", async (t) => {
   const key = "core/root/restore-ticket";
   const archived = contentOf(["stale", "valid"].map((ticket) => storedRecord(key, utf8(ticket))));
