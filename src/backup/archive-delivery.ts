@@ -40,6 +40,8 @@ export class ArchiveDelivery {
   /** A shared store must hold the state itself, and the link to a DR site must not slow the restore. */
   get isPossible(): boolean {
     const { data, thread, members } = this.#options;
+    // After a storage migration, the leader serves for a moment before it has a record.
+    if (members.member(data.record.incarnation) === undefined) return false;
     const isLocal = !data.sharesStore && thread.status.get("otherSites") === 0;
     return isLocal && this.allReadPlans && members.members.every((one) => one.isConnected && !one.isSealed);
   }
@@ -65,6 +67,7 @@ export class ArchiveCopies {
   readonly #recipients: readonly number[];
   /** The hash and size of the parts that all members have. */
   readonly #hash = sha256Stream();
+  #digest: string | undefined;
   #bytes = 0;
   readonly #unconfirmed: Uint8Array[] = [];
   #sending = Promise.resolve(true);
@@ -92,9 +95,10 @@ export class ArchiveCopies {
     return this.#options.members.members.every(({ incarnation }) => this.#recipients.includes(incarnation));
   }
 
-  /** Call once, after the last part. */
+  /** Call after the last part. */
   hash(): string {
-    return encodeHex(this.#hash.digest());
+    this.#digest ??= encodeHex(this.#hash.digest());
+    return this.#digest;
   }
 
   /**

@@ -23,20 +23,24 @@ const member = (incarnation: number, more = {}) => ({
 interface Setting {
   readonly standby?: object;
   readonly sharesStore?: boolean;
+  readonly isUnrecorded?: boolean;
   readonly status?: Record<string, number>;
   /** Runs before the standby stores a part, and may throw. */
   readonly receive?: (part: CopyPart, ownCopy: string) => void;
 }
 
 /** Member 1 leads, and has begun a restore. */
-async function aLeader(t: TestContext, { standby, sharesStore = false, status = {}, receive }: Setting = {}) {
+async function aLeader(
+  t: TestContext,
+  { standby, sharesStore = false, status = {}, isUnrecorded, receive }: Setting = {},
+) {
   const folder = mkdtempSync(join(tmpdir(), "coffer-delivery-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const [own, other] = [join(folder, "1"), join(folder, "2")];
   for (const directory of [own, other]) mkdirSync(directory);
   const members = new ClusterMembers();
   const setMembers = (...others: object[]) => members.set({ members: [member(1), ...others] } as never);
-  setMembers(member(2, standby));
+  if (!isUnrecorded) setMembers(member(2, standby));
   const thread = { status: { get: (name: string) => status[name] ?? 0 }, logger: { warn: () => {} } };
   const call = async (_member: number, _name: string, part: CopyPart) => {
     receive?.(part, join(own, part.file));
@@ -84,6 +88,7 @@ for (const [name, setting] of Object.entries<Setting>({
   "a member is sealed": { standby: { isSealed: true } },
   "a member runs the previous release": { standby: { featureLevel: FEATURE_LEVEL - 1 } },
   "a member has not reported its version": { standby: { featureLevel: undefined } },
+  "the leader has no member record yet": { isUnrecorded: true },
   "the storage is shared": { sharesStore: true },
   "the cluster has a DR site": { status: { otherSites: 1 } },
 }))
@@ -101,6 +106,13 @@ for (const offset of [0, 10, 30, 40, 45])
     await restore();
     assert.deepEqual([logged(), JSON.parse(textOf(PLAN_KEY)).isCopied], [CONTENT, false]);
   });
+
+test("a switch that is tried again, as after a conflict, has the same hash", async (t) => {
+  const { staging, restore, textOf } = await aLeader(t);
+  await restore();
+  await staging.putInPlace([]);
+  assert.equal(textOf(HASH_KEY), sha256(CONTENT).toHex());
+});
 
 test("the log carries the whole state if a member has joined meanwhile", async (t) => {
   const { staging, setMembers, logged } = await aLeader(t);
