@@ -2,7 +2,7 @@
 import type { Pause } from "../time-slices.ts";
 
 const CHUNK_LENGTH = 64 * 1024;
-/** Resizable memory comes fresh from the kernel, which is slow. This much is left to the garbage collector. */
+/** New resizable memory is slow, so this much is left to the garbage collector. */
 const MAX_COLLECTED_BYTES = 1024 * 1024;
 
 export class ByteChunks {

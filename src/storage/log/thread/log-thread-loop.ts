@@ -9,7 +9,7 @@ import { type OpenLogOptions, SegmentedLog } from "../segmented-log.ts";
 import type { DurableWrite, LogThreadRequest, LogThreadResponse } from "./log-thread-message.ts";
 import type { WakeSignal } from "./wake-signal.ts";
 
-export class TimedDisk implements Disk {
+class TimedDisk implements Disk {
   readonly #disk: Disk;
   readonly #clock: Pick<Clock, "monotonicMs">;
   #syncMs = 0;
