@@ -50,7 +50,8 @@ export function drawAccountPlan(seed: number): Plan {
     ...times(8, "account"),
     ...some(["revoked-owner", "rejected-creation", "crossing-renewals", "rotations"], 0.8),
     ...some(Object.keys(SOLE_STORIES) as Name[], 0.6),
-    ...some(["restore", "restore", "work-pause"], 0.4),
+    // A restore excuses the account of a lost statement, so half of the runs with one have none.
+    ...some(seed % 8 === 4 ? ["work-pause"] : ["restore", "restore", "work-pause"], 0.4),
     ...some(["interrupted-creation", "interrupted-creation", "interrupted-rotation"], 0.35),
     ...Array.from({ length: random.pick([0, 0, 1, 3]) }, () => random.pick(faults)),
     // The default seeds take turns, so that a short search meets both kinds.

@@ -4,11 +4,14 @@ import type { EventEmitter } from "node:events";
 import { crc32 } from "node:zlib";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { Trace } from "#test/simulation/world/trace.ts";
+import { Violation } from "#test/simulation/world/violation.ts";
 import { VirtualTime } from "#test/simulation/world/virtual-time.ts";
 import { Thread } from "./thread.ts";
 
 /** Node runs ticks and microtasks between two immediates, so a batch needs only one turn of its loop. */
 const BATCH = 512;
+/** Far more than a run needs. A server that retries without a pause would take minutes to reach a timeout. */
+const EVENT_LIMIT = { atOnce: 200_000, perMs: 4 };
 
 export class World {
   readonly seed: number;
@@ -74,6 +77,8 @@ export class World {
     while (!isOver && !this.#failure) {
       for (let count = 0; count < BATCH; count++) setImmediate(step);
       await new Promise((resolve) => setImmediate(resolve));
+      if (this.events > EVENT_LIMIT.atOnce + EVENT_LIMIT.perMs * this.nowMs)
+        this.fail(new Violation("no node spins", `${this.events} events in ${Math.round(this.nowMs)} ms`));
     }
     release();
     if (this.#failure) throw this.#failure.error;
