@@ -338,11 +338,7 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
   bug(
     "mount data stays",
     "a disabled mount's records are never deleted",
-    patch(
-      "core/mounts/mount-removal",
-      "if (!deleteSome(transaction, keys)) return state;",
-      "return undefined;",
-    ),
+    patch("core/mounts/mount-removal", "deleteSome(transaction, keys.slice(0, BATCH)) &&", ""),
   ),
   bug(
     "rollback unnoticed",
