@@ -6,7 +6,6 @@ import type { RestoreEntry, StatePort, StateScan } from "#storage/replicated/sta
 import { planOfSwitch, RestoredState } from "#storage/snapshot/restored-state.ts";
 import { LAST_OWN_KEY, type StateWrite } from "#storage/state/applied-state.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
-import type { SimulatedVolume } from "../disks/simulated-volume.ts";
 import { SimulatedStateStore } from "./simulated-state-store.ts";
 
 /** Content that was pulled and verified; it survives only once it is in the place of the state. */
@@ -17,8 +16,6 @@ export interface SimulatedStaged extends StagedState {
 export interface SimulatedStatePortOptions {
   readonly store: () => SimulatedStateStore;
   readonly replace: (store: SimulatedStateStore) => void;
-  /** Absent: the disk has no limit. */
-  readonly volume?: Pick<SimulatedVolume, "store" | "replaced"> | undefined;
   readonly random: SeededRandom;
   readonly slowFactor: () => number;
   /** On the consensus thread, after so much time, with a turn of its loop to follow. */
@@ -42,13 +39,8 @@ export class SimulatedStatePort implements StatePort {
 
   write(batch: readonly StateWrite[], done: () => void): void {
     this.#later(0.02, 0.4, () => {
-      const { volume, store } = this.#options;
-      const write = (): void => {
-        store().write(batch);
-        done();
-      };
-      if (volume) volume.store(batch, write);
-      else write();
+      this.#options.store().write(batch);
+      done();
     });
   }
 
@@ -107,7 +99,6 @@ export class SimulatedStatePort implements StatePort {
     this.#later(1, 10, async () => {
       const store = SimulatedStateStore.holding(content);
       this.#options.replace(store);
-      this.#options.volume?.replaced();
       done(await StateMachine.open(storeOf(store), this.#options.recentIds));
     });
   }
