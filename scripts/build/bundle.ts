@@ -199,10 +199,11 @@ for (const file of globSync("**/*.js*", { cwd: folder, exclude: ["release/**"] }
   if (found && startedAt.getTime() - found.mtimeMs > KEPT_MS) rmSync(path, { force: true });
 }
 if (isPackage) {
-  writeFileSync(
-    join(folder, "LICENSES"),
-    bundledLicenses(root, [...built.flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...pageInputs]),
-  );
+  const sources = built
+    .flatMap(({ metafile }) => Object.keys(metafile.inputs))
+    // The stand-ins of `lazyNodeExports` are named after their importers, and are no files.
+    .filter((input) => !input.startsWith("lazy:"));
+  writeFileSync(join(folder, "LICENSES"), bundledLicenses(root, [...sources, ...pageInputs]));
   // bin/coffer answers with them.
   mkdirSync(join(folder, "version"), { recursive: true });
   for (const name of ["coffer", "vault"])
