@@ -5,7 +5,7 @@ server:
   image: &coffer
     registry: docker.io
     repository: coffer
-    tag: 0.7.0
+    tag: 0.8.0
   # Replaces an exec probe every 5 s, which uses 3% of a core and times out on a busy node.
   readinessProbe:
     path: /v1/sys/health?standbyok=true&perfstandbyok=true

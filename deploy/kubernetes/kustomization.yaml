@@ -14,4 +14,4 @@ resources:
 images:
   - name: coffer
     newName: coffer
-    newTag: 0.7.0
+    newTag: 0.8.0

@@ -58,7 +58,7 @@ spec:
             matchLabels: *labels
       containers:
         - name: vault
-          image: coffer:0.7.0
+          image: coffer:0.8.0
           imagePullPolicy: IfNotPresent
           args: [server]
           securityContext:

@@ -48,7 +48,7 @@ spec:
       tolerations: [{ operator: Exists }]
       containers:
         - name: provider
-          image: coffer:0.7.0
+          image: coffer:0.8.0
           command: [coffer, csi]
           args: [-endpoint=/provider/vault.sock]
           env:

@@ -123,7 +123,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: operator
-          image: coffer:0.7.0
+          image: coffer:0.8.0
           command: [coffer, secrets-operator]
           env:
             # Default server for resources that specify none.

@@ -1,7 +1,7 @@
 // Reported versions. Clients branch on the Vault version; `+ent` would make them expect Enterprise features.
 
 /** As in package.json (a test compares them). */
-export const COFFER_VERSION = "0.7.0";
+export const COFFER_VERSION = "0.8.0";
 
 /** The Vault version whose API is implemented. */
 export const VAULT_VERSION = "1.21.4";
