@@ -140,8 +140,7 @@ export class ArchiveStaging {
   }
 
   #plan(isCopied: boolean): Write {
-    const { status } = this.#needs;
-    const version = status.get("appliedIndex") + status.get("versionOffset") + RESERVED_VERSIONS;
+    const version = this.#needs.status.appliedVersion + RESERVED_VERSIONS;
     return planWrite({ claim: this.#claim, others: this.#others, version, isCopied });
   }
 
