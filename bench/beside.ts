@@ -5,9 +5,9 @@
 // [--connections 1,32] [--only "kv2 read"] [--through spread,standby,leader,single] [--directory D]`
 //
 // By default, 32 connections are spread evenly over three nodes.
-// A program is `vault`, `bao` or another one with their command line. The default is the last release, and the
-// exit code is 1 if a request costs much more than in that release. `--short` is the nightly form. It
-// passes with a message if a shallow clone lacks the release.
+// A program is `vault`, `bao` or another one with their command line; name a Coffer by its commit, so that it
+// is warmed up. The default is the last release, and the exit code is 1 if a request costs much more than in
+// that release. `--short` is the nightly form. It passes with a message if a shallow clone lacks the release.
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { choose } from "#test/command/choose.ts";
@@ -64,9 +64,12 @@ async function compare(programs: readonly Program[], nodes: number, through: rea
   if (through.length === 0) return;
   await using servers = new AsyncDisposableStack();
   const entrants: Entrant[] = [];
+  // Counting costs memory and time, so all servers pay for it or none.
+  const countsAllocations = programs.every((program) => program.isCoffer);
   for (const [at, program] of programs.entries()) {
     const folder = join(scratch, `${nodes}-${at}`);
-    const entrant = await startEntrant(program, { folder, nodes, keys: KEYS, isDeployed: !options.plain });
+    const setup = { folder, nodes, keys: KEYS, isDeployed: !options.plain, countsAllocations };
+    const entrant = await startEntrant(program, setup);
     servers.use(entrant.cluster);
     entrants.push(entrant);
   }

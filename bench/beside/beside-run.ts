@@ -13,6 +13,7 @@ export interface Entrant {
   readonly name: string;
   readonly cluster: VaultCluster;
   /** `undefined` for a program that does not run in Node. */
+  readonly isCoffer: boolean;
   readonly allocations: Allocations | undefined;
 }
 
@@ -34,13 +35,13 @@ export async function beside(options: BesideRunOptions, row: BesideRow, connecti
   const { here, others, keys, warmupResponses, layout } = options;
   using loads = new DisposableStack();
   const contestants: Contestant[] = [];
-  for (const { name, cluster, allocations } of [here, ...others]) {
+  for (const { name, isCoffer, cluster, allocations } of [here, ...others]) {
     const target = (await nodesFor(layout, cluster)).map((node) => cluster.targetOf(node));
     const { token, pids } = cluster;
     const order = { target, connections, request: requestOf(row, token), keys };
     const load = loads.use(await Load.open(order));
     // Compiled ahead of time, other programs have only caches to warm.
-    await load.responses(allocations ? warmupResponses : Math.min(warmupResponses, keys));
+    await load.responses(isCoffer ? warmupResponses : Math.min(warmupResponses, keys));
     contestants.push({ name, load, serverPid: pids, ...(allocations && { allocations }) });
   }
   const [ours, ...theirs] = await contest(contestants, options);

@@ -15,14 +15,14 @@ export interface Program {
   /** "" for this checkout, a commit, or the path of a program. */
   readonly name: string;
   readonly path: string;
-  readonly countsAllocations: boolean;
+  readonly isCoffer: boolean;
 }
 
 /** @param folder a commit is checked out there */
 export function programOf(name: string, folder: string): Program {
-  if (name === "") return { name, path: THIS_CHECKOUT, countsAllocations: true };
-  if (existsSync(name)) return { name, path: resolve(name), countsAllocations: false };
-  return { name, path: checkOut(name, join(folder, name)), countsAllocations: true };
+  if (name === "") return { name, path: THIS_CHECKOUT, isCoffer: true };
+  if (existsSync(name)) return { name, path: resolve(name), isCoffer: false };
+  return { name, path: checkOut(name, join(folder, name)), isCoffer: true };
 }
 
 /** Installs this checkout as the standard image has it. @returns the launcher */
@@ -37,16 +37,17 @@ export interface EntrantOptions {
   readonly nodes: number;
   readonly keys: number;
   readonly isDeployed: boolean;
+  readonly countsAllocations: boolean;
 }
 
 export async function startEntrant(program: Program, options: EntrantOptions): Promise<Entrant> {
   const { folder, nodes, keys, isDeployed } = options;
   const counts = join(folder, "allocations");
   mkdirSync(counts, { recursive: true });
-  const allocations = program.countsAllocations ? new Allocations(counts) : undefined;
+  const allocations = options.countsAllocations ? new Allocations(counts) : undefined;
   const env = allocations?.env ?? {};
   const cluster = await VaultCluster.start({ program: program.path, folder, nodes, isDeployed, env });
   await prepareTransit(cluster.root);
   await fillKv({ target: cluster.target, token: cluster.token, keys });
-  return { name: program.name, cluster, allocations };
+  return { name: program.name, isCoffer: program.isCoffer, cluster, allocations };
 }
