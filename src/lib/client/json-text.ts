@@ -63,6 +63,11 @@ export function objectOf(value: unknown): JsonObject {
   return isJsonObject(value) ? value : {};
 }
 
+/** For a name that a user chose, which may also be an inherited property, such as `constructor`. */
+export function ownMember(object: JsonObject | undefined, name: string): Json | undefined {
+  return object && Object.hasOwn(object, name) ? object[name] : undefined;
+}
+
 /** The nearest double of a JSON number of either form; `undefined` for anything else. */
 export function numberOf(value: Json | undefined): number | undefined {
   if (typeof value === "number") return value;

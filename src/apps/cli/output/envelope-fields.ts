@@ -1,6 +1,6 @@
 // The fields of a response: all as table rows, or one by its name in the table.
 import type { AuthInfo, Envelope, WrapInfo } from "#lib/client/envelope.ts";
-import { type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";
+import { type Json, type JsonObject, numberOf, ownMember } from "#lib/client/json-text.ts";
 import { mfaMethodsOf } from "../mfa.ts";
 import { humanDuration, isInSeconds, plainText, quotedList } from "./text.ts";
 
@@ -94,7 +94,7 @@ function goTime(text: string): string {
 export function fieldValue(envelope: Envelope, field: string): Json | undefined {
   return (
     envelopeField(envelope, field) ??
-    envelope.data?.[field] ??
+    ownMember(envelope.data, field) ??
     wholeData(envelope, field) ??
     emptyField(envelope, field)
   );
@@ -136,7 +136,7 @@ function authField(auth: Envelope["auth"], field: string): Json | undefined {
     policies: auth.policies ?? [],
     entity_id: auth.entityId,
   };
-  if (field.startsWith("token_meta_")) return auth.metadata?.[field.slice("token_meta_".length)];
+  if (field.startsWith("token_meta_")) return ownMember(auth.metadata, field.slice("token_meta_".length));
   return Object.hasOwn(values, field) ? values[field] : undefined;
 }
 
@@ -150,7 +150,7 @@ function wrapField(wrap: Envelope["wrapInfo"], field: string): Json | undefined 
     wrapping_token_creation_path: wrap.creationPath,
     wrapped_accessor: wrap.wrappedAccessor,
   };
-  return Object.hasOwn(values, field) ? values[field] : undefined;
+  return ownMember(values, field);
 }
 
 function wholeData(envelope: Envelope, field: string): Json | undefined {

@@ -2,7 +2,7 @@
 
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
-import { isJsonObject, type Json, type JsonObject, objectOf } from "#lib/client/json-text.ts";
+import { isJsonObject, type Json, type JsonObject, objectOf, ownMember } from "#lib/client/json-text.ts";
 import type { Call, OutputFormat } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { dataRows, envelopeRows, fieldValue } from "./envelope-fields.ts";
@@ -33,7 +33,7 @@ export async function printData(
   data: JsonObject,
   order: Order = "sorted",
 ): Promise<undefined> {
-  if (call.field !== undefined) return await printField(call, data[call.field], call.field);
+  if (call.field !== undefined) return await printField(call, ownMember(data, call.field), call.field);
   if (call.format !== "table") return await printValue(call, data, order);
   printRows(call, dataRows(data));
 }

@@ -1,7 +1,7 @@
 // `kv`: secrets of a KV engine. The version and metadata commands are in separate files.
 import { type FlagSet, integerFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
-import { isJsonObject, type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";
+import { isJsonObject, type Json, type JsonObject, numberOf, ownMember } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
@@ -63,7 +63,7 @@ async function printVersionField(call: Call<FlagSet>, envelope: Envelope, path: 
   const data = envelope.data?.data;
   if (!isJsonObject(data)) throw new CliError(`No data found at ${path}`, 2);
   const field = call.field ?? "";
-  return await printField(call, data[field] ?? (field === "data" ? data : undefined), field);
+  return await printField(call, ownMember(data, field) ?? (field === "data" ? data : undefined), field);
 }
 
 const put = defineCommand({

@@ -1,6 +1,6 @@
 // The key that encrypts the data: `operator key-status` and `operator rotate`.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
-import type { JsonObject } from "#lib/client/json-text.ts";
+import { type JsonObject, ownMember } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { defineCommand } from "../../command.ts";
 import { printField, printValue } from "../../output/print.ts";
@@ -42,7 +42,7 @@ const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "
 
 async function printKeyStatus(call: Call<FlagSet>, status: JsonObject): Promise<undefined> {
   const { term = 0, install_time = "", encryptions = 0 } = status;
-  if (call.field !== undefined) return await printField(call, status[call.field], call.field);
+  if (call.field !== undefined) return await printField(call, ownMember(status, call.field), call.field);
   if (call.format !== "table") return await printValue(call, { term, install_time, encryptions }, "fixed");
   call.terminal.out(
     columns([
