@@ -129,7 +129,7 @@ export const STRICTER_SETTINGS: readonly StricterSetting[] = [
     effect: (role) =>
       !(role.max_ttl || role.not_after) &&
       ["permit", "", undefined].includes(role.not_after_bound) &&
-      "a request's not_after cannot exceed the mount's maximum TTL. If clients need that, patch the role with a max_ttl",
+      "a request's not_after cannot exceed the mount's maximum TTL. If clients need that, set not_after_bound to the latest time that they need",
   },
   {
     mounts: ["secret/pki"],

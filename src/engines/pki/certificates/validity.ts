@@ -92,7 +92,7 @@ function requireWithinMount({ role, limits, isUncapped, nowMs }: ValidityRequest
   if (isUncapped || role.max_ttl > 0 || role.not_after !== "") return;
   if (notAfterMs > nowMs + limits.maxTtlSeconds * 1000)
     throwInvalid(
-      `not_after exceeds the mount's maximum TTL of ${inHours(limits.maxTtlSeconds)}: request an earlier time, or raise max_lease_ttl or the role's max_ttl`,
+      `not_after exceeds the mount's maximum TTL of ${inHours(limits.maxTtlSeconds)}: request an earlier time, or raise the mount's max_lease_ttl`,
     );
 }
 

@@ -28,6 +28,7 @@ test("a request's not_after does not pass the role's max_ttl, with a warning", a
 test("a role may name a latest end instead", async () => {
   const role = { max_ttl: "2h", not_after_bound: "9999-12-31T23:59:59Z" };
   assert.equal(await hoursFor(role, { hours: 100 }), 100);
+  assert.equal(await hoursFor({ ...role, max_ttl: 0 }, { hours: 100 }, 10), 100);
 });
 
 test("a role's larger max_ttl does not pass what its mount was given", async () => {
