@@ -1,7 +1,7 @@
 // Finds the rules that restrict less than they say. A write rejects them, but a stored policy keeps them:
 // without it, its other restrictions would be lost too.
 import { PATH_LIST, UNSUPPORTED_PARAMETER } from "#lib/broker/request-pattern.ts";
-import { DENY, grantsSomething } from "../capability-set.ts";
+import { type CapabilitySet, DENY, grantsSomething, LIST, NOTHING, SCAN } from "../capability-set.ts";
 import { covers, hides, type WildcardRule, wildcardRule } from "../matching/wildcard-rules.ts";
 import { mistakeIn, patternText } from "./path-pattern.ts";
 import { PolicyDenies } from "./policy-denies.ts";
@@ -83,12 +83,17 @@ function broaderRuleAmong(
     for (const wide of granting) {
       compared += wide.text.length + narrow.text.length;
       if (compared > MAX_COMPARED) break;
-      const { capabilities } = wide.grant;
-      const hasFewer = capabilities !== rule.capabilities && (rule.capabilities & ~capabilities) === 0;
-      if ((hasFewer || rule.constraints) && isRelated(wide, narrow)) return wide;
+      const restricts = allowsLess(rule.capabilities, wide.grant.capabilities) || rule.constraints;
+      if (restricts && isRelated(wide, narrow)) return wide;
     }
     return undefined;
   };
+}
+
+/** A read-only rule often lists too, whether or not the broader rule does. */
+function allowsLess(narrow: CapabilitySet, wide: CapabilitySet): boolean {
+  const ignored = (narrow & ~(LIST | SCAN)) === NOTHING ? NOTHING : (LIST | SCAN) & ~wide;
+  return (narrow & ~ignored) !== wide && (narrow & ~ignored & ~wide) === NOTHING;
 }
 
 /** Templates count as literal text. */

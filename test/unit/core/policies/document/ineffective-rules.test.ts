@@ -31,6 +31,9 @@ test("literal signs and dots in names are no mistake", () => {
 test("a restriction that a broader rule hides is an error, except for a deny rule, which applies", () => {
   assert.equal(verdictOn(BROAD, ruleText("a/+/prod/*", "read")), "error");
   assert.equal(verdictOn(BROAD, ruleText("a/+/prod/*", "read update", CONTROL_GROUP)), "error");
+  assert.equal(verdictOn(BROAD, ruleText("a/+/prod/*", "read list")), "error");
+  assert.equal(verdictOn(BROAD, ruleText("a/+/prod/*", "list")), "");
+  assert.equal(verdictOn(BROAD, ruleText("a/+/prod/*", "read update list")), "");
   assert.equal(verdictOn(BROAD, ruleText("a/+/prod/*", "deny")), "");
   assert.equal(verdictOn(BROAD, ruleText("a/+/prod/*", "read update")), "");
   assert.equal(verdictOn(BROAD, ruleText("a/+/prod", "read")), "");
