@@ -8,7 +8,7 @@ import { quoted } from "./document/reject-policy.ts";
 import type { Rule } from "./document/rule.ts";
 import { compileAcl } from "./matching/compile-acl.ts";
 import { foldCase, foldedRule, isException } from "./matching/deny-index.ts";
-import { hides, overlap, type WildcardRule, wildcardRule } from "./matching/wildcard-rules.ts";
+import { byPriority, overlap, type WildcardRule, wildcardRule } from "./matching/wildcard-rules.ts";
 
 export interface PolicyFinding {
   readonly policy: string;
@@ -49,7 +49,7 @@ export function policiesThatDenyMore(texts: PolicyTexts): PolicyFinding[] {
     .filter(({ rule }) => rule.capabilities === DENY)
     .flatMap((deny) => {
       const ownFirst = granting.filter(({ policy }) => policy === deny.policy).concat(granting);
-      const hiding = ownFirst.find((one) => hides(...aligned(one, deny)));
+      const hiding = ownFirst.find((one) => hid(...aligned(one, deny)));
       const other = hiding ?? ownFirst.find((one) => differsInCase(...aligned(one, deny)));
       if (!other) return [];
       const effect = hiding ? "takes effect despite" : "also denies its path in any other case, despite";
@@ -71,7 +71,7 @@ export function policiesThatLackSudo(texts: PolicyTexts, authPaths: readonly str
     return [
       lacksSudo(["identity/entity/merge"]) && "identity/entity/merge needs sudo",
       tuning.some(lacksSudo) &&
-        "tuning an auth method needs sudo on sys/auth/NAME/tune or sys/mounts/auth/NAME/tune",
+        "tuning an auth method needs sudo and update on sys/auth/NAME/tune or sys/mounts/auth/NAME/tune",
     ].flatMap((reason) => (reason ? { policy, reason } : []));
   });
 }
@@ -81,6 +81,11 @@ export function policiesWithAliasMetadata(texts: PolicyTexts): PolicyFinding[] {
   return [...texts]
     .filter(([, text]) => /identity\.entity\.aliases\.[^.}]+\.(custom_)?metadata\./.test(text))
     .map(([policy]) => ({ policy, reason }));
+}
+
+/** Whether priority alone would prefer `granting` where `deny` now applies. */
+function hid(granting: WildcardRule, deny: WildcardRule): boolean {
+  return byPriority(granting, deny) < 0 && overlap(granting, deny) && !isException(granting, deny);
 }
 
 function differsInCase(granting: WildcardRule, deny: WildcardRule): boolean {

@@ -1,11 +1,11 @@
-// Random cases, small enough that rules and paths keep meeting: four letters, short paths, few values.
+// Random cases, small enough that rules and paths keep meeting: few words, short paths, few values.
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { DrawnPolicy, DrawnQuestion, DrawnRule, DrawnValue } from "./policy-case.ts";
 
 /** A whole number from 0, below the limit. */
 export type Below = (limit: number) => number;
 
-const SEGMENTS = ["a", "b", "ab", "A", "a+", "+", "*", "x*y"];
+const SEGMENTS = ["a", "b", "ab", "data", "A", "a+", "+", "*", "x*y"];
 const RULE_SEGMENTS = [
   ...SEGMENTS,
   "+",

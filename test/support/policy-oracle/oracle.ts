@@ -135,10 +135,6 @@ function bestWild(wild: Statement[], path: string): Statement | undefined {
   if (best && grantedBy(best).size === 0) return best;
   const lower = (one: Statement): Statement => ({ ...one, path: one.path.toLowerCase() });
   const granting = wild.filter((one) => grantedBy(one).size > 0 && expressionFor(one.path).test(path));
-  const isException = (one: Statement, deny: Statement): boolean =>
-    one.path !== deny.path &&
-    preferred(one, deny) < 0 &&
-    !samplesOf(deny.path).every((sample) => expressionFor(one.path).test(sample));
   const denies = wild.filter((one) => isDeny(one) && expressionFor(lower(one).path).test(path.toLowerCase()));
   let applying = best;
   for (const deny of denies.toSorted((a, b) => preferred(lower(a), lower(b)))) {
@@ -147,6 +143,17 @@ function bestWild(wild: Statement[], path: string): Statement | undefined {
     if (!applying) return deny;
   }
   return applying;
+}
+
+function isException(one: Statement, written: Statement): boolean {
+  const contains = (wide: Statement, narrow: Statement): boolean =>
+    samplesOf(narrow.path).every((sample) => expressionFor(wide.path).test(sample));
+  // A first `+` behind a mount stands for KV's `data`, unless the other rule lies within the deny.
+  const [, mount] = /^((?:(?!\+\/)[^/]*\/)+)\+(?:\/|\*?$)/.exec(written.path) ?? [];
+  const isKv =
+    mount && new RegExp(`^${RegExp.escape(mount)}data(/|\\*$)`).test(one.path) && !contains(written, one);
+  const deny = isKv ? { ...written, path: `${mount}data${written.path.slice(mount.length + 1)}` } : written;
+  return one.path !== deny.path && preferred(one, deny) < 0 && !contains(one, deny);
 }
 
 function allowedByBoth(broad: Statement, exception: Statement): Statement | undefined {

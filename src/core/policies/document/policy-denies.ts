@@ -9,8 +9,6 @@ const MAX_COMPARED = 5_000_000;
 
 /** A deny that begins with `+` is about secrets engines, although it crosses these too. */
 const BUILT_IN = /^(?:sys|auth|identity|cubbyhole)\//;
-/** A `+` in place of these means all of KV v2's API, so a rule for one of them is no intended exception. */
-const KV_API = /^(?:data|metadata)\//;
 
 export class PolicyDenies {
   readonly #rules: readonly WildcardRule[];
@@ -28,7 +26,7 @@ export class PolicyDenies {
   }
 
   /**
-   * A deny on `kv/+/prod/*` takes nothing from `kv/data/*`, which counts as its exception. That is accepted
+   * A deny on `kv/+/prod/*` takes nothing from `kv/shop/*`, which counts as its exception. That is accepted
    * only if the policy shows that it is intended: the deny takes the same access from a broader rule, or a
    * rule decides the shared paths.
    */
@@ -42,8 +40,7 @@ export class PolicyDenies {
     for (const rule of granting) {
       if (!isException(rule, deny) || covers(deny, rule)) continue;
       if (deny.stem === "" && BUILT_IN.test(rule.stem)) continue;
-      const isKvApi = deny.stem !== "" && KV_API.test(rule.stem.slice(deny.stem.length));
-      if (!isKvApi && (taken & rule.grant.capabilities) !== 0) continue;
+      if ((taken & rule.grant.capabilities) !== 0) continue;
       const priority = `because ${quoted(pathOf(rule))} has priority`;
       if (endsInWildcardOf(rule, deny))
         return `does not apply to all of its paths, ${priority}: end that path with a whole segment`;

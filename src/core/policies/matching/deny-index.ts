@@ -8,6 +8,9 @@ import { byPriority, byStem, covers, type WildcardRule, wildcardRule } from "./w
 /** Characters of rule paths to compare for one request. Past that, a deny rule has no exception. */
 const MAX_COMPARED = 2_000_000;
 
+/** The segments that KV v2 puts between its mount and a secret's path. */
+const KV_API = ["data", "metadata", "detailed-metadata", "subkeys", "delete", "undelete", "destroy"];
+
 /** A deny rule with a folded path. One without wildcards is all stem, which gives it the highest priority. */
 export interface FoldedDeny extends WildcardRule {
   readonly written: string;
@@ -33,7 +36,21 @@ export function foldedDeny(written: string, isPrefix: boolean, grant: Grant): Fo
 
 /** Whether `rule` keeps `deny` from applying to the paths that both match. Both are folded. */
 export function isException(rule: WildcardRule, deny: WildcardRule): boolean {
-  return byPriority(rule, deny) < 0 && !covers(rule, deny);
+  const api = rule.stem.slice(deny.stem.length).split("/", 1);
+  const [meant = deny] = covers(deny, rule) ? [] : kvForms(deny, api);
+  return byPriority(rule, meant) < 0 && !covers(rule, meant);
+}
+
+/**
+ * A deny on `kv/+/prod/*` stands for `kv/data/prod/*`, `kv/metadata/prod/*` and so on, and `kv/data/*` is
+ * no more specific than those.
+ */
+export function kvForms(deny: WildcardRule, segments: readonly string[] = KV_API): WildcardRule[] {
+  const { stem, pieces, text, isPrefix, grant } = deny;
+  if (stem === "" || pieces.length === 0) return [];
+  return segments
+    .filter((segment) => KV_API.includes(segment))
+    .map((segment) => wildcardRule(stem + segment + text.slice(stem.length + 1), isPrefix, grant));
 }
 
 export class DenyIndex {
@@ -60,7 +77,6 @@ export class DenyIndex {
     const folded = foldCase(path);
     const first = this.#index.find(folded);
     if (!first || !winner) return first;
-    if (winner.stem.length > first.stem.length) return undefined;
     const granting = all.findAll(path).filter(({ grant }) => grantsSomething(grant.capabilities));
     const foldedRules = granting.map(foldedRule);
     let compared = 0;

@@ -2,7 +2,7 @@
 // with that subset could read more than the caller.
 import type { DenyScope } from "../../model/acl.ts";
 import { DENY, NOTHING, READ } from "../capability-set.ts";
-import { foldedRule, isException } from "./deny-index.ts";
+import { foldedRule, isException, kvForms } from "./deny-index.ts";
 import type { Grant } from "./grant.ts";
 import { byPriority, overlap, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
@@ -52,7 +52,9 @@ export function restrictingPolicies(
     // Rules for one path merge: a deny or a constraint restricts the others, but a missing capability does
     // not.
     if (policiesWith(rule).some(isInSubset)) return isDenied || allowsRead(grant);
-    return isDenied ? deniesReading(foldedRule(rule)) : overridesReading(rule);
+    if (!isDenied) return overridesReading(rule);
+    const deny = foldedRule(rule);
+    return [deny, ...kvForms(deny)].some(deniesReading);
   });
   const omitted = restricting
     .flatMap((rule) => policiesWith(rule))

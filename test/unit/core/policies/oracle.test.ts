@@ -7,9 +7,10 @@ import { compileDrawn, realVerdict } from "#test/policy-oracle/real-verdict.ts";
 import { shrinkCase } from "#test/policy-oracle/shrink-case.ts";
 import { asHcl, asJson } from "#test/policy-oracle/write-policy.ts";
 import { seededRandom } from "#test/seeded-random.ts";
+import { firstSeed } from "#test/seeds.ts";
 
 test("50,000 random questions to random policies are answered as the oracle answers them", () => {
-  const seed = Date.now() % 1_000_000;
+  const seed = firstSeed();
   const { cases, allowed, disagreement } = compare(50_000, seededRandom(seed).below);
   const smallest = disagreement && shrinkCase(disagreement, disagrees);
   assert.equal(smallest, undefined, `seed ${seed}: ${JSON.stringify(smallest, undefined, 2)}`);

@@ -7,13 +7,9 @@ const reasonFor = (rules: Record<string, string>) =>
   policiesRejectedAtWrite([["p", policyText(rules)]])[0]?.reason;
 
 for (const [rules, reason] of [
-  [{ "kv/data/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/data\/prod\/\*"/],
-  [{ "kv/data/*": "read", "kv/+/+/prod/*": "deny" }, /does not apply to "kv\/data\/\+\/prod\/\*"/],
+  [{ "kv/shop/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/shop\/prod\/\*"/],
+  [{ "kv/shop/*": "read", "kv/+/+/prod/*": "deny" }, /does not apply to "kv\/shop\/\+\/prod\/\*"/],
   [{ "kv/*": "list", "kv/shop/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/shop\/prod\/\*"/],
-  [
-    { "kv/*": "read", "kv/data/*": "read update", "kv/+/prod/*": "deny" },
-    /does not apply to "kv\/data\/prod/,
-  ],
   [{ "kv/*": "read", "+/data/prod/*": "deny" }, /does not apply to "kv\/data\/prod\/\*"/],
   [
     { "kv/app*": "read", "kv/+/prod/*": "deny", "kv/app/prod/*": "deny" },
@@ -28,8 +24,9 @@ for (const [rules, reason] of [
   test(`a write rejects ${JSON.stringify(rules)}`, () => assert.match(reasonFor(rules) ?? "", reason));
 
 for (const rules of [
-  { "kv/data/*": "read", "kv/+/prod/*": "deny", "kv/data/prod/*": "deny" },
-  { "kv/data/*": "read", "kv/+/prod/*": "deny", "kv/data/prod*": "deny" },
+  { "kv/data/*": "read", "kv/+/prod/*": "deny" },
+  { "kv/shop/*": "read", "kv/+/prod/*": "deny", "kv/shop/prod/*": "deny" },
+  { "kv/shop/*": "read", "kv/+/prod/*": "deny", "kv/shop/prod*": "deny" },
   { "kv/*": "read", "kv/+/prod/*": "deny", "kv/shop/*": "read" },
   { "kv/*": "read", "kv/+/prod/*": "deny", "kv/shop/*": "read update" },
   { "kv/*": "read update", "kv/+/prod/*": "deny", "kv/+/prod/public*": "read" },
