@@ -54,7 +54,10 @@ async function replay(
       vault,
       world: { folder, ...(env ? { env } : {}) },
     });
-    if (error) await assert.rejects(rendered, (thrown) => fits(thrown, error));
+    // consul-template prints this even if keys must exist.
+    if (options.errorOnMissingKey && output?.includes("<no value>"))
+      await assert.rejects(rendered, /no value to print/);
+    else if (error) await assert.rejects(rendered, (thrown) => fits(thrown, error));
     else if (outputBase64) assert.equal((await rendered).toString("base64"), outputBase64);
     else assert.equal((await rendered).toString(), output);
   } finally {

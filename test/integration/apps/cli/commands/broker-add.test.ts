@@ -35,6 +35,7 @@ async function aServer(held?: readonly string[]) {
     const request = {
       method: (searchParams.has("list") ? "LIST" : method) as TestRequest["method"],
       path: decodeURIComponent(pathname.slice("/v1/".length)),
+      query: Object.fromEntries([...searchParams].filter(([name]) => name !== "list")),
       token: token === "root" ? undefined : token,
       ...(body && { body: JSON.parse(body) }),
     };
