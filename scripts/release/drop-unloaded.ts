@@ -32,13 +32,17 @@ function isInstalled(specifier: string, folder: string): boolean {
 }
 
 export async function dropUnloaded(program: string): Promise<void> {
+  const entryPoints = [
+    ...globSync("dist/**/*.js", { cwd: program, exclude: ["dist/apps/ui/**"] }).map((path) => `./${path}`),
+    ...LOADED_UNSEEN.map((name) => createRequire(join(program, "dist/main.js")).resolve(name)),
+  ];
   const { metafile } = await build({
     absWorkingDir: program,
-    entryPoints: [
-      ...globSync("dist/**/*.js", { cwd: program, exclude: ["dist/apps/ui/**"] }),
-      ...LOADED_UNSEEN.map((name) => createRequire(join(program, "dist/main.js")).resolve(name)),
-    ],
-    outdir: "unused",
+    // esbuild would bundle most of the program again for each of hundreds of entry points.
+    stdin: {
+      contents: entryPoints.map((path) => `import(${JSON.stringify(path)});`).join("\n"),
+      resolveDir: program,
+    },
     bundle: true,
     write: false,
     metafile: true,
