@@ -140,7 +140,8 @@ export class ArchiveStaging {
   }
 
   #plan(isCopied: boolean): Write {
-    const version = this.#needs.status.appliedVersion + RESERVED_VERSIONS;
+    const { status } = this.#needs;
+    const version = status.get("appliedIndex") + status.get("versionOffset") + RESERVED_VERSIONS;
     return planWrite({ claim: this.#claim, others: this.#others, version, isCopied });
   }
 

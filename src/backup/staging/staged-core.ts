@@ -71,7 +71,7 @@ export class StagedCore {
       live: visible,
       changes: new ChangeRingWriter(changes),
       monotonicMs: thread.monotonicMs,
-      firstVersion: thread.status.appliedVersion + VERSIONS_AHEAD,
+      firstVersion: thread.status.get("appliedIndex") + thread.status.get("versionOffset") + VERSIONS_AHEAD,
       isWrittenHere: earlier && ((key) => earlier.isWrittenHere(key)),
       exists: earlier && ((key) => live.get(key) !== undefined),
     });

@@ -100,7 +100,9 @@ export class SealManager {
   get hasState(): boolean {
     const { store, status } = this.#options;
     const keyring = store.get(KEYRING_KEY);
-    return keyring !== undefined && keyring.version <= status.appliedVersion;
+    return (
+      keyring !== undefined && keyring.version <= status.get("appliedIndex") + status.get("versionOffset")
+    );
   }
 
   /** Whether this node is waiting for unseal keys to join a cluster, or for that cluster's state. */

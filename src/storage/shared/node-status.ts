@@ -202,11 +202,6 @@ export class NodeStatus {
     return Number(Atomics.add(this.#cells, AT[cell], BigInt(by))) + by;
   }
 
-  /** No record of the applied state has a higher version. */
-  get appliedVersion(): number {
-    return this.get("appliedIndex") + this.get("versionOffset");
-  }
-
   get role(): Role {
     return ROLES[this.get("role")] ?? "follower";
   }
