@@ -12,8 +12,8 @@ export interface Entrant {
   /** A commit, or the path of a program. */
   readonly name: string;
   readonly cluster: VaultCluster;
-  /** `undefined` for a program that does not run in Node. */
   readonly isCoffer: boolean;
+  /** `undefined` unless all servers run in Node. */
   readonly allocations: Allocations | undefined;
 }
 
