@@ -49,7 +49,7 @@ export function policiesThatDenyMore(texts: PolicyTexts): PolicyFinding[] {
     .filter(({ rule }) => rule.capabilities === DENY)
     .flatMap((deny) => {
       const ownFirst = granting.filter(({ policy }) => policy === deny.policy).concat(granting);
-      const hiding = ownFirst.find((one) => hid(...aligned(one, deny)));
+      const hiding = ownFirst.find((one) => winsOnlyByPriority(...aligned(one, deny)));
       const other = hiding ?? ownFirst.find((one) => differsInCase(...aligned(one, deny)));
       if (!other) return [];
       const effect = hiding ? "takes effect despite" : "also denies its path in any other case, despite";
@@ -84,7 +84,7 @@ export function policiesWithAliasMetadata(texts: PolicyTexts): PolicyFinding[] {
 }
 
 /** Whether priority alone would prefer `granting` where `deny` now applies. */
-function hid(granting: WildcardRule, deny: WildcardRule): boolean {
+function winsOnlyByPriority(granting: WildcardRule, deny: WildcardRule): boolean {
   return byPriority(granting, deny) < 0 && overlap(granting, deny) && !isException(granting, deny);
 }
 

@@ -1,7 +1,7 @@
 // Builds a volume's files from the requested secrets.
 import { concatBytes, decodeBase64, decodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
-import { isJsonObject, numberOf, stringifyJson } from "#lib/client/json-text.ts";
+import { isJsonObject, numberOf, ownMember, stringifyJson } from "#lib/client/json-text.ts";
 import type { CachedSecret } from "#lib/client/secret-cache.ts";
 import type { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
 import { type MountRequest, UnfitRequest, type WantedFile } from "./mount-request.ts";
@@ -49,7 +49,7 @@ function contentOf(
   const { data = {} } = envelope;
   // Engines of kv version 2 have the secret one level deeper.
   const fields = isJsonObject(data.data) ? data.data : data;
-  const value = Object.hasOwn(fields, field) ? fields[field] : undefined;
+  const value = ownMember(fields, field);
   if (value === undefined) {
     const names = Object.keys(fields).join(", ");
     throw new UnfitRequest(`${question.path} has no field "${field}", only ${names}: see secretKey`);
