@@ -148,11 +148,17 @@ function bestWild(wild: Statement[], path: string): Statement | undefined {
 function isException(one: Statement, written: Statement): boolean {
   const contains = (wide: Statement, narrow: Statement): boolean =>
     samplesOf(narrow.path).every((sample) => expressionFor(wide.path).test(sample));
-  // A first `+` behind a mount stands for KV's `data`, unless the other rule lies within the deny.
-  const [, mount] = /^((?:(?!\+\/)[^/]*\/)+)\+(?:\/|\*?$)/.exec(written.path) ?? [];
-  const isKv =
-    mount && new RegExp(`^${RegExp.escape(mount)}data(/|\\*$)`).test(one.path) && !contains(written, one);
-  const deny = isKv ? { ...written, path: `${mount}data${written.path.slice(mount.length + 1)}` } : written;
+  // Unless the other rule lies within the deny, a `+` takes its word for the mount and for KV's `data`.
+  const words = one.path.replace(/\*$/, "").split("/");
+  const [, body = "", star = ""] = /^(.*?)(\*?)$/s.exec(written.path) ?? [];
+  const filledUpTo = (last: number): string =>
+    body
+      .split("/")
+      .map((word, at) => (word === "+" && at <= last && words[at] ? words[at] : word))
+      .join("/");
+  const [, mount = ""] = /^(.*?\/)data\//s.exec(filledUpTo(Number.POSITIVE_INFINITY)) ?? [];
+  const path = filledUpTo(mount.split("/").length - 1) + star;
+  const deny = contains(written, one) ? written : { ...written, path };
   return one.path !== deny.path && preferred(one, deny) < 0 && !contains(one, deny);
 }
 

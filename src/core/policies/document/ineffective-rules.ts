@@ -2,9 +2,10 @@
 // without it, its other restrictions would be lost too.
 import { PATH_LIST, UNSUPPORTED_PARAMETER } from "#lib/broker/request-pattern.ts";
 import { type CapabilitySet, DENY, grantsSomething, LIST, NOTHING, SCAN } from "../capability-set.ts";
-import { covers, hides, type WildcardRule, wildcardRule } from "../matching/wildcard-rules.ts";
+import { onMountOf } from "../matching/mount-segments.ts";
+import { byPriority, covers, type WildcardRule, wildcardRule } from "../matching/wildcard-rules.ts";
 import { mistakeIn, patternText } from "./path-pattern.ts";
-import { PolicyDenies } from "./policy-denies.ts";
+import { PolicyDenies, pathOf } from "./policy-denies.ts";
 import { quoted } from "./reject-policy.ts";
 import type { Rule } from "./rule.ts";
 
@@ -63,8 +64,17 @@ export function problemsOf(rules: readonly Rule[]): RuleProblem[] {
   });
 }
 
-function hiddenBy({ text }: WildcardRule): string {
-  return `never applies, because ${quoted(`${text}*`)} has priority for all of its paths: replace the first '+' with the names that it stands for, or remove the rule`;
+/**
+ * Whether `wide` has priority for every path of `narrow`, as `a/*` has for those of `a/+/b*`, or for all of
+ * its secrets' data, as `a/data/*` has. Beside other mounts and operations, `narrow` may only mean to add.
+ */
+function hides(wide: WildcardRule, narrow: WildcardRule): boolean {
+  const isData = narrow.stem !== "" && wide.stem.startsWith(`${narrow.stem}data/`);
+  return byPriority(wide, narrow) < 0 && covers(wide, isData ? onMountOf(wide, narrow) : narrow);
+}
+
+function hiddenBy(wide: WildcardRule): string {
+  return `never applies to the paths of ${quoted(pathOf(wide))}, which has priority: replace the first '+' with the names that it stands for, or remove the rule`;
 }
 
 type Relation = (wide: WildcardRule, narrow: WildcardRule) => boolean;

@@ -60,7 +60,7 @@ export class PolicyDenies {
   }
 }
 
-function pathOf({ text, isPrefix }: WildcardRule): string {
+export function pathOf({ text, isPrefix }: WildcardRule): string {
   return isPrefix ? `${text}*` : text;
 }
 

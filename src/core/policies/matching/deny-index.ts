@@ -2,14 +2,12 @@
 // leaves some of its paths alone. By priority alone, `a/*` would hide `a/+/prod/*` from every request.
 import { grantsSomething } from "../capability-set.ts";
 import type { Grant } from "./grant.ts";
+import { onMountOf } from "./mount-segments.ts";
 import { WildcardIndex } from "./wildcard-index.ts";
 import { byPriority, byStem, covers, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
 /** Characters of rule paths to compare for one request. Past that, a deny rule has no exception. */
 const MAX_COMPARED = 2_000_000;
-
-/** The segments that KV v2 puts between its mount and a secret's path. */
-const KV_API = ["data", "metadata", "detailed-metadata", "subkeys", "delete", "undelete", "destroy"];
 
 /** A deny rule with a folded path. One without wildcards is all stem, which gives it the highest priority. */
 export interface FoldedDeny extends WildcardRule {
@@ -36,21 +34,8 @@ export function foldedDeny(written: string, isPrefix: boolean, grant: Grant): Fo
 
 /** Whether `rule` keeps `deny` from applying to the paths that both match. Both are folded. */
 export function isException(rule: WildcardRule, deny: WildcardRule): boolean {
-  const api = rule.stem.slice(deny.stem.length).split("/", 1);
-  const [meant = deny] = covers(deny, rule) ? [] : kvForms(deny, api);
+  const meant = onMountOf(rule, deny);
   return byPriority(rule, meant) < 0 && !covers(rule, meant);
-}
-
-/**
- * A deny on `kv/+/prod/*` stands for `kv/data/prod/*`, `kv/metadata/prod/*` and so on, and `kv/data/*` is
- * no more specific than those.
- */
-export function kvForms(deny: WildcardRule, segments: readonly string[] = KV_API): WildcardRule[] {
-  const { stem, pieces, text, isPrefix, grant } = deny;
-  if (stem === "" || pieces.length === 0) return [];
-  return segments
-    .filter((segment) => KV_API.includes(segment))
-    .map((segment) => wildcardRule(stem + segment + text.slice(stem.length + 1), isPrefix, grant));
 }
 
 export class DenyIndex {

@@ -2,7 +2,7 @@
 // with that subset could read more than the caller.
 import type { DenyScope } from "../../model/acl.ts";
 import { DENY, NOTHING, READ } from "../capability-set.ts";
-import { foldedRule, isException, kvForms } from "./deny-index.ts";
+import { foldedRule, isException } from "./deny-index.ts";
 import type { Grant } from "./grant.ts";
 import { byPriority, overlap, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
@@ -52,9 +52,7 @@ export function restrictingPolicies(
     // Rules for one path merge: a deny or a constraint restricts the others, but a missing capability does
     // not.
     if (policiesWith(rule).some(isInSubset)) return isDenied || allowsRead(grant);
-    if (!isDenied) return overridesReading(rule);
-    const deny = foldedRule(rule);
-    return [deny, ...kvForms(deny)].some(deniesReading);
+    return isDenied ? deniesReading(foldedRule(rule)) : overridesReading(rule);
   });
   const omitted = restricting
     .flatMap((rule) => policiesWith(rule))
@@ -72,7 +70,7 @@ export function restrictingPolicies(
   return [...new Set([...omitted, ...dropped])];
 }
 
-/** A rule can only override rules whose stem is a prefix of its own, so only those are compared. */
+/** Only a deny rule with `+` can override a rule whose stem is not a prefix of its own. */
 function overridesAny(
   rules: readonly WildcardRule[],
   wins: typeof overrides,
@@ -80,14 +78,16 @@ function overridesAny(
   const byStem = Map.groupBy(rules, ({ stem }) => stem);
   const lengths = [...new Set(rules.map(({ stem }) => stem.length))];
   let compared = 0;
-  return (rule) =>
-    lengths.some((length) => {
-      if (length > rule.stem.length) return false;
-      return byStem.get(rule.stem.slice(0, length))?.some((wide) => {
-        compared += rule.text.length + wide.text.length;
-        return compared > MAX_COMPARED || wins(rule, wide);
-      });
-    });
+  return (rule) => {
+    const isOverridden = (wide: WildcardRule): boolean => {
+      compared += rule.text.length + wide.text.length;
+      return compared > MAX_COMPARED || wins(rule, wide);
+    };
+    if (rule.grant.capabilities === DENY && rule.pieces.length > 0) return rules.some(isOverridden);
+    return lengths.some(
+      (length) => length <= rule.stem.length && byStem.get(rule.stem.slice(0, length))?.some(isOverridden),
+    );
+  };
 }
 
 function allowsRead({ capabilities }: Grant): boolean {

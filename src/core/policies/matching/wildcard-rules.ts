@@ -101,11 +101,6 @@ export function overlap(a: Paths, b: Paths): boolean {
   });
 }
 
-/** Whether `wide` has priority for every path of `narrow`, as `a/*` has for those of `a/+/b*`. */
-export function hides(wide: WildcardRule, narrow: WildcardRule): boolean {
-  return byPriority(wide, narrow) < 0 && covers(wide, narrow);
-}
-
 /** By stem, and then by rising priority. 0: the rules have the same path. */
 export function byStem(a: WildcardRule, b: WildcardRule): number {
   return compareTexts(a.stem, b.stem) || bySpecificity(b, a) || compareTexts(a.text, b.text);

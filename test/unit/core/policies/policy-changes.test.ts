@@ -13,6 +13,7 @@ test("names the deny rules that take away access", () => {
     ["a/{{identity.entity.name}}/*", "a/ann/+/prod/*", /takes effect/],
     ["a/ann/*", "a/{{identity.entity.name}}/+/prod/*", /takes effect/],
     ["a/data/*", "a/+/prod/*", /takes effect/],
+    ["a/*", "+/data/prod/*", /takes effect/],
     ["a/data/prod/*", "a/+/prod/*", /^$/],
     ["a/*", "a/Admin", /any other case/],
     ["a/Admin", "a/admin", /any other case/],

@@ -10,7 +10,10 @@ for (const [rules, reason] of [
   [{ "kv/shop/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/shop\/prod\/\*"/],
   [{ "kv/shop/*": "read", "kv/+/+/prod/*": "deny" }, /does not apply to "kv\/shop\/\+\/prod\/\*"/],
   [{ "kv/*": "list", "kv/shop/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/shop\/prod\/\*"/],
-  [{ "kv/*": "read", "+/data/prod/*": "deny" }, /does not apply to "kv\/data\/prod\/\*"/],
+  [
+    { "kv/data/*": "read update", "kv/+/prod/*": "read list" },
+    /never applies to the paths of "kv\/data\/\*"/,
+  ],
   [
     { "kv/app*": "read", "kv/+/prod/*": "deny", "kv/app/prod/*": "deny" },
     /end that path with a whole segment/,
@@ -25,6 +28,10 @@ for (const [rules, reason] of [
 
 for (const rules of [
   { "kv/data/*": "read", "kv/+/prod/*": "deny" },
+  { "kv/*": "read", "+/data/prod/*": "deny" },
+  { "kv/data/app/*": "read update", "kv/+/app/*": "read list" },
+  { "kv/metadata/*": "read list", "kv/+/prod/*": "read" },
+  { "kv/*": "read update", "+/data/shared/*": "read" },
   { "kv/shop/*": "read", "kv/+/prod/*": "deny", "kv/shop/prod/*": "deny" },
   { "kv/shop/*": "read", "kv/+/prod/*": "deny", "kv/shop/prod*": "deny" },
   { "kv/*": "read", "kv/+/prod/*": "deny", "kv/shop/*": "read" },

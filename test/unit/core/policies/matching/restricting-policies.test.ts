@@ -41,6 +41,7 @@ test("an omitted deny rule is reported exactly if the subset could read more wit
 
 for (const [what, kept, omitted, expected] of [
   ["a deny rule for all of KV's API", read("kv/data/*"), deny("kv/+/prod/*"), "omitted"],
+  ["a deny rule for all mounts", read("kv/*"), deny("+/data/prod/*"), "omitted"],
   ["a narrower rule without read", read("kv/*"), list("kv/a"), "omitted"],
   ["a narrower rule with a constraint", read("kv/*"), constrained("kv/a"), "omitted"],
   ["a narrower rule with read", read("kv/*"), read("kv/a"), ""],
