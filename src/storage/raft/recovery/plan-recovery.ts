@@ -70,9 +70,12 @@ function isMissingFrom(log: Found["log"], { index, term }: LogMark): boolean {
  * To be made durable before a peer's state replaces a damaged one. If the log has the state's last entry, it
  * keeps all later ones, which this node may have acknowledged. Otherwise the state covers everything that is
  * committed in the log, and `planRecovery` installs it like any snapshot.
+ *
+ * The checkpoint only moves back. A power loss may leave the old state in use, and without writes that only
+ * a replay from its own checkpoint restores.
  */
 export function workToContinueFrom(log: Found["log"], { index, term, membership }: Snapshot): LogWork {
-  if (log.mark === undefined || log.term(index) !== term) return {};
+  if (log.mark === undefined || index >= log.mark.index || log.term(index) !== term) return {};
   const data = encodeNodeMark({ ...decodeNodeMark(log.mark.data), membership, isClean: false });
   return { hardState: log.hardState, snapshot: { index, term, data }, checkpoint: index };
 }

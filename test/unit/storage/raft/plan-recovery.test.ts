@@ -84,9 +84,18 @@ function planAfterRepair(applied: { index: number; term: number }) {
 
 test("a repair keeps the log if the peer's state is within it", () => {
   for (const index of [5, 10, 15, 20]) {
-    const plan = { kind: "go-on", replayFrom: index, membership, isVerified: false };
+    const plan = { kind: "go-on", replayFrom: Math.min(index, 10), membership, isVerified: false };
     assert.deepEqual(planAfterRepair({ index, term: 2 }), plan);
   }
+});
+
+test("a repair that loses power before the switch still replays what the old state had not flushed", () => {
+  const before = found();
+  const { snapshot: mark = before.log.mark } = workToContinueFrom(before.log, {
+    ...before.applied,
+    membership,
+  });
+  assert.equal(planRecovery({ ...before, log: { ...before.log, mark } }).replayFrom, 10);
 });
 
 test("a state from an earlier repair keeps the log after another has moved the checkpoint back", () => {
