@@ -10,9 +10,11 @@ const SECRET = "/v1/secret/data/peer-loss";
 const commands = (title: string): string => sectionCommands("kubernetes/tutorial.md", title);
 
 export async function loseAndRestorePeer(release: ChartRelease, directory: string): Promise<void> {
-  if ((await run("helm list -n vault -q")) === "")
+  // The tutorial leaves a backup. After its restore, `fetch` cannot tell which snapshot is meant.
+  if ((await run("helm list -n vault -q")) === "") {
     await run(commands("Install the peer") + commands("Install the cluster"));
-  await runBlock(commands("Back up the peer"), directory);
+    await runBlock(commands("Back up the peer"), directory);
+  }
   const restorePeer = () => runBlock(commands("Restore the peer"), directory);
   const emptyPeer = async (): Promise<void> => {
     await release.kubectl("delete pvc/data-peer-0 pod/peer-0");
