@@ -153,7 +153,9 @@ export class SimulatedProcess {
   findDamage(how: "reported" | "interrupted"): void {
     this.input(() => {
       this.machine.isStateDamaged = true;
-      if (how === "interrupted") throw new StateDamageError("a read failed");
+      // A node that is stopping would exit with this error, and repair its state at the next start.
+      if (how === "interrupted" && !this.#lifecycle.isShuttingDown)
+        throw new StateDamageError("a read failed");
       this.#repair?.reported("a read failed");
     });
   }
