@@ -16,6 +16,11 @@ export class OwnLogCheck {
   /** The latest voters that this node or a peer has applied: some of those at the start may have left. */
   #newest: Voters & { readonly index: number };
   #isPassed: boolean;
+  /**
+   * The latest term in which this log may have been acknowledged. The node's current term would hide a loss
+   * once any peer has named a later one.
+   */
+  #logTerm: number;
   readonly #heard = new Set<number>();
   #hasHeardLeader = false;
   #askedAtMs = Number.NEGATIVE_INFINITY;
@@ -23,6 +28,7 @@ export class OwnLogCheck {
   /** @param membership with which the node starts */
   constructor(raw: Pick<RawNode, "status">, membership: Voters) {
     this.#raw = raw;
+    this.#logTerm = raw.status().term;
     this.#atStart = membership;
     this.#newest = { ...membership, index: 0 };
     this.#isPassed = peersNeeded(membership) === 0;
@@ -39,20 +45,29 @@ export class OwnLogCheck {
   }
 
   /** @returns whether to handle the messages @throws LostEntriesError if acknowledged entries are lost */
-  hear(from: number, { messages, note }: PeerBatch): boolean {
+  hear(from: number, batch: PeerBatch): boolean {
+    const { id, role, term, vote } = this.#raw.status();
     // It was elected alone, so it has become the only voter. Members with a higher term send it no report.
-    this.#isPassed ||= this.#raw.status().role === "leader";
+    this.#isPassed ||= role === "leader";
+    // It may have led, and a leader acknowledges its own log.
+    if (vote === id) this.#logTerm = term;
     // Pure replication batches omit the acknowledgements. Older versions send none at all.
-    if (!messages.every(isReplication)) {
-      this.#compare(note.acknowledged ?? []);
-      if (this.isPassed) return true;
-      this.#heard.add(from);
-      this.#hasHeardLeader ||= messages.some(({ kind }) => kind === "heartbeat");
-      this.#noteVoters(note.appliedVoters);
-      // A grown cluster does not raise the number: this node may be unable to reach the new voters yet.
-      this.#isPassed = this.#heard.size >= Math.min(peersNeeded(this.#atStart), peersNeeded(this.#newest));
-    }
-    return this.isPassed;
+    if (!batch.messages.every(isReplication)) this.#hearReport(from, batch);
+    if (!this.#isPassed) return false;
+    for (const message of batch.messages)
+      if (message.kind === "append" || message.kind === "snapshot")
+        this.#logTerm = Math.max(this.#logTerm, message.term);
+    return true;
+  }
+
+  #hearReport(from: number, { messages, note }: PeerBatch): void {
+    this.#compare(note.acknowledged ?? []);
+    if (this.isPassed) return;
+    this.#heard.add(from);
+    this.#hasHeardLeader ||= messages.some(({ kind }) => kind === "heartbeat");
+    this.#noteVoters(note.appliedVoters);
+    // A grown cluster does not raise the number: this node may be unable to reach the new voters yet.
+    this.#isPassed = this.#heard.size >= Math.min(peersNeeded(this.#atStart), peersNeeded(this.#newest));
   }
 
   /** Messages that prompt peers to report, if due: term 1 pre-vote requests, which every version rejects. */
@@ -86,7 +101,8 @@ export class OwnLogCheck {
 
   #compare(acknowledged: readonly Acknowledgement[]): void {
     if (acknowledged.length === 0) return;
-    const { id, term, lastIndex } = this.#raw.status();
+    const { id, lastIndex } = this.#raw.status();
+    const term = this.#logTerm;
     const own = acknowledged.find(({ member }) => member === id);
     if (own !== undefined && isBehind({ term, index: lastIndex }, own))
       throw new LostEntriesError(own.index, lastIndex, own.term > term);

@@ -48,6 +48,14 @@ describe("a node that starts", () => {
     }
   });
 
+  test("learns of its loss from a later report, although a peer that knew nothing has raised its term", () => {
+    const node = started();
+    node.hear(VOTE, {});
+    node.settle();
+    const heartbeat: Message = { kind: "heartbeat", from: 2, to: 1, term: 8, commit: 0, round: 1 };
+    assert.throws(() => node.hear(heartbeat, told(7, 2)), LostEntriesError);
+  });
+
   test("votes at once when its data are as the candidate knows them, or when that one knows nothing", () => {
     for (const note of [told(5, 3), told(4, 30), {}]) {
       const node = started();
