@@ -42,8 +42,6 @@ const DEFAULTS = {
   proposalForwarding: false,
   /** Reject configuration changes that cannot be applied to the present membership. */
   validateConfChanges: true,
-  /** `lease`: a leader serves reads alone while a quorum promises not to elect another. Trusts clocks. */
-  readMode: "safe" as "safe" | "lease",
   /** The node campaigns only after applying this entry: until then it may know no current voter. */
   leadsFrom: 0,
   /** Most bytes of entries in one append; a larger single entry still goes, alone. */
@@ -79,6 +77,5 @@ export function raftOptions(given: Given & Partial<RaftOptions>): RaftOptions {
     options.maxInflightBytes === 0 || options.maxInflightBytes >= options.maxMessageBytes,
     "one message must fit into the in-flight window",
   );
-  assert(options.readMode === "safe" || options.checkQuorum, "a lease needs followers that refuse votes");
   return options;
 }

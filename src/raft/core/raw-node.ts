@@ -128,7 +128,7 @@ export class RawNode {
 
   /**
    * Follower: the leader's process is known to be gone (its connection broke and dialing is refused). Returns
-   * whether a leader was forgotten. Never with `readMode: "lease"`.
+   * whether a leader was forgotten.
    */
   forgetLeader(): boolean {
     return forgetLeader(this.#state);
@@ -178,7 +178,6 @@ export class RawNode {
       Number.isSafeInteger(ticks) && ticks > options.heartbeatTicks,
       "elections must outlast heartbeats",
     );
-    assert(options.readMode === "safe" || ticks >= options.electionTicks, "a lease forbids shorter timeouts");
     this.#state.electionTicks = ticks;
     randomizeElection(this.#state);
   }

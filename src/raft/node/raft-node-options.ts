@@ -52,7 +52,6 @@ export type CoreLimits = Partial<
     | "maxInflightMessages"
     | "maxInflightBytes"
     | "maxPendingReads"
-    | "readMode"
     | "leadsFrom"
   >
 >;

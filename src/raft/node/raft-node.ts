@@ -186,7 +186,6 @@ export class RaftNode {
    * @throws LostEntriesError when this node has acknowledged more than it has
    */
   receive(from: number, batch: PeerBatch): void {
-    this.#countLeaseTime();
     const arrival = this.#time.received(batch);
     if (!this.#check.hear(from, batch)) return;
     for (const message of batch.messages) this.#reasons.received(message);
@@ -208,7 +207,6 @@ export class RaftNode {
 
   /** The result arrives through `observer.readReady`, or never if the role changes first. */
   readIndex(): ReadOutcome {
-    this.#countLeaseTime();
     this.#time.requested();
     return this.#raw.readIndex();
   }
@@ -283,12 +281,6 @@ export class RaftNode {
     if (unapplied <= 0) return "none";
     // The core hands out a limited number of bytes, and the rest wait until those are applied.
     return unapplied > Math.min(this.backlog.applying, MAX_DEFERRED_ENTRIES) ? "urgent" : "deferrable";
-  }
-
-  /** A lease expires by the clock, so time that no tick counted must be counted before serving a read. */
-  #countLeaseTime(): void {
-    const isLeased = this.#options.limits?.readMode === "lease" && this.#role.role === "leader";
-    if (isLeased) this.#time.count(this.#time.nowMs);
   }
 
   #wait(): ElectionWait | undefined {

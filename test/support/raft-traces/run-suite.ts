@@ -17,7 +17,8 @@ export interface SuiteResult {
 /** @param folder holds `testdata/` and perhaps `quorum/testdata/` and `confchange/testdata/` */
 export function runSuite(folder: string): SuiteResult {
   const failures: string[] = [];
-  const traces = filesUnder(join(folder, "testdata"));
+  // Coffer has no leader leases (docs/decisions/standby-reads.md).
+  const traces = filesUnder(join(folder, "testdata")).filter((file) => !file.endsWith("lease_based.txt"));
   let passed = 0;
   for (const file of traces) {
     const failure = attempt(() => runTrace(readFileSync(file, "utf8")));

@@ -118,7 +118,6 @@ class TracePlayer {
       checkQuorum: flag("checkquorum") ?? false,
       maxApplyingBytes: maxApplying === 0 ? Number.POSITIVE_INFINITY : maxApplying,
       validateConfChanges: !(flag("disable-conf-change-validation") ?? false),
-      readMode: option(trace, "read-only") === "lease-based" ? "lease" : "safe",
       stepDownOnRemoval: flag("step-down-on-removal") ?? false,
     };
     const start = { index, term: bootstrap ? 1 : 0, membership };

@@ -30,7 +30,6 @@ export function applyConfChange(state: RaftState, entry: Entry): Membership {
 
 function leadNewMembership(state: RaftState): void {
   const { tracker } = state;
-  state.lease.suspend();
   const self = tracker.progressOf(state.id);
   if (self === undefined || self.learner) {
     // Without the option it leads, not counting itself, until another node takes over (Raft paper §6).

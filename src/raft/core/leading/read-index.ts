@@ -1,5 +1,5 @@
 // Reads without writing to the log (thesis §6.4): the leader notes its commit index and proves, by a round of
-// heartbeats or by a lease, that it was still leader when the read came.
+// heartbeats, that it was still leader when the read came.
 
 import { jointCommitted } from "../quorum.ts";
 import { send } from "../state/outbox.ts";
@@ -28,17 +28,15 @@ export function releasePostponedReads(state: RaftState): void {
 
 /** Leader: counts a member's response to a round of heartbeats. */
 export function handleReadRound(state: RaftState, from: number, round: number): void {
-  const leased = state.options.readMode === "lease";
   state.reads.acknowledge(from, round);
   const confirmed = state.reads.quorumRound(state.tracker.membership);
   state.reads.noteFastest(confirmed, state.tracker.membership);
-  if (leased) state.lease.confirm(confirmed);
   for (const { request, index } of state.reads.confirm(confirmed)) respondToRead(state, request, index);
 }
 
 function serveRead(state: RaftState, request: ReadRequest): void {
   const index = state.log.committed;
-  if (state.tracker.isSoleVoter(state.id) || mayUseLease(state) || isConfirmedByAsker(state, request)) {
+  if (state.tracker.isSoleVoter(state.id) || isConfirmedByAsker(state, request)) {
     respondToRead(state, request, index);
   } else if (state.options.broadcastsReads || request.from !== state.id || state.reads.fastest.length === 0) {
     state.reads.wait({ request, index, round: broadcastHeartbeat(state) });
@@ -52,12 +50,6 @@ function serveRead(state: RaftState, request: ReadRequest): void {
 function isConfirmedByAsker(state: RaftState, { from, askedInTerm }: ReadRequest): boolean {
   if (askedInTerm !== state.term) return false;
   return jointCommitted(state.tracker.membership, (id) => Number(id === state.id || id === from)) > 0;
-}
-
-function mayUseLease(state: RaftState): boolean {
-  if (state.options.readMode !== "lease" || state.transferee !== 0) return false;
-  // Not `state.electionTicks`, which may have grown without the followers knowing.
-  return state.lease.holds(state.ticks, state.options.electionTicks);
 }
 
 function respondToRead(state: RaftState, { from, context }: ReadRequest, index: number): void {

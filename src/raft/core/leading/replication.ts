@@ -73,8 +73,6 @@ export function broadcastHeartbeat(state: RaftState): number {
 /** Begins a round of heartbeats and returns it. */
 export function sendHeartbeats(state: RaftState, members: readonly number[]): number {
   const round = state.reads.beginRound();
-  if (state.options.readMode === "lease")
-    state.lease.beginRound(round, state.ticks, state.options.electionTicks);
   for (const to of members) {
     const progress = state.tracker.progressOf(to);
     if (to === state.id || progress === undefined) continue;

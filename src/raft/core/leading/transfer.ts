@@ -58,6 +58,5 @@ export function handOverIfReluctant(state: RaftState): void {
 }
 
 function sendTimeoutNow(state: RaftState, to: number): void {
-  state.lease.revoke();
   send(state, { kind: "timeout-now", from: state.id, to, term: state.term });
 }

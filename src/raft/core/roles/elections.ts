@@ -74,7 +74,6 @@ export function countVote(
  */
 export function protectsLeader(state: RaftState): boolean {
   if (!state.options.checkQuorum) return false;
-  if (state.ticks < state.voteFromTick) return true;
   return state.leader !== 0 && state.leaderHeard && state.electionElapsed < state.electionTicks;
 }
 

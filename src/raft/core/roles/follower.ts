@@ -68,8 +68,7 @@ export function forwardRead(state: RaftState, read: { from: number; context: num
 
 /** Stops waiting for the leader: its connection broke. The node no longer rejects votes on its behalf. */
 export function forgetLeader(state: RaftState): boolean {
-  // Leases are safe only if followers never abandon their leader early.
-  if (state.role !== "follower" || state.options.readMode === "lease" || state.leader === 0) return false;
+  if (state.role !== "follower" || state.leader === 0) return false;
   state.leader = 0;
   return true;
 }

@@ -21,15 +21,14 @@ export function elapse(state: RaftState, ticks: number): void {
 
 /**
  * Time passed that was not counted. A follower waits a whole timeout again before it campaigns, but does not
- * claim to have heard its leader lately. A leader must prove itself again before its lease serves reads.
+ * claim to have heard its leader lately.
  */
 export function tickGap(state: RaftState): void {
   state.electionElapsed = 0;
   if (state.role === "leader") {
-    state.lease.suspend();
     state.heartbeatElapsed = 0;
     broadcastHeartbeat(state);
-  } else if (state.options.readMode === "safe") {
+  } else {
     state.leaderHeard = false;
   }
 }

@@ -66,5 +66,4 @@ function reset(state: RaftState, term: number): void {
   state.tracker.resetVotes();
   state.tracker.resetProgress(state.id, state.log.lastIndex);
   state.reads.clear();
-  state.lease.clear();
 }

@@ -6,7 +6,6 @@ import { RaftLog } from "../raft-log.ts";
 import type { RaftOptions } from "../raft-options.ts";
 import type { ReadState, Role, SoftState } from "../ready.ts";
 import { Tracker } from "../tracker/tracker.ts";
-import { Lease } from "./lease.ts";
 import { ReadQueue } from "./read-queue.ts";
 
 export class RaftState {
@@ -15,7 +14,6 @@ export class RaftState {
   readonly log: RaftLog;
   readonly tracker: Tracker;
   readonly reads: ReadQueue;
-  readonly lease = new Lease();
 
   role: Role = "follower";
   term = 0;
@@ -40,8 +38,6 @@ export class RaftState {
   randomizedElectionTicks: number;
   /** Whether `leader` was heard since the last gap in ticks. */
   leaderHeard = true;
-  /** Restarted with `readMode: "lease"`: a promise made before the restart may still hold until this tick. */
-  voteFromTick = 0;
 
   /** Leader: the target of a leadership transfer; 0 for none. */
   transferee = 0;
@@ -91,6 +87,5 @@ export class RaftState {
     this.log.loadCommit(hardState.commit);
     this.term = hardState.term;
     this.vote = hardState.vote;
-    if (this.options.readMode === "lease") this.voteFromTick = this.options.electionTicks;
   }
 }

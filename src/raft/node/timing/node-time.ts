@@ -68,12 +68,6 @@ export class NodeTime {
     this.#tickedAtMs = nowMs;
     this.#isSlow = election.patienceMs(nowMs) > election.agreedMs;
     raw.setHeartbeatTicks(this.#heartbeatTicks[nowMs < this.#alertUntilMs ? "alert" : "healthy"]);
-    this.count(nowMs);
-  }
-
-  /** Delivers the elapsed ticks, or a gap, to the core. */
-  count(nowMs: number): void {
-    const { raw } = this.#options;
     const elapsed = this.#ticks.advance(nowMs, this.#mostTicks);
     if (elapsed.kind === "gap") raw.tickGap();
     else raw.tick(elapsed.count);

@@ -40,17 +40,6 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "lease after a pause",
-    story: "a process that was stopped answers reads by a lease that ran out meanwhile",
-    patches: [
-      {
-        file: "src/raft/core/roles/ticks.ts",
-        find: "    state.lease.suspend();\n",
-        replace: "",
-      },
-    ],
-  },
-  {
     name: "read before its index is applied",
     story: "a confirmed read does not wait for the state machine",
     patches: [

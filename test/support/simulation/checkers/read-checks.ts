@@ -17,14 +17,12 @@ export interface ReadFloor {
 export class ReadChecks {
   readonly #history: ClusterHistory;
   readonly #time: VirtualTime;
-  readonly #isLeased: boolean;
   /** When a follower last answered a leader's heartbeat, by follower, leader and term. */
   readonly #respondedAtMs = new Map<string, number>();
 
-  constructor(history: ClusterHistory, time: VirtualTime, isLeased: boolean) {
+  constructor(history: ClusterHistory, time: VirtualTime) {
     this.#history = history;
     this.#time = time;
-    this.#isLeased = isLeased;
   }
 
   sent(message: Message): void {
@@ -49,7 +47,7 @@ export class ReadChecks {
     }
     // The answer to the asker is on its way for a moment: who has lost its leadership meanwhile had it then.
     const { role, term } = raft.role;
-    if (this.#isLeased || role !== "leader") return;
+    if (role !== "leader") return;
     const hasAnswered = (voter: number): boolean =>
       voter === id || (this.#respondedAtMs.get(`${voter}/${id}/${term}`) ?? -1) >= askedAtMs;
     if (isQuorum(raft.status().membership, hasAnswered)) return;

@@ -54,7 +54,7 @@ export class Cluster {
       history,
       logChecks,
       nodeChecks: new NodeChecks(history, logChecks),
-      readChecks: new ReadChecks(history, time, settings.limits.core.readMode === "lease"),
+      readChecks: new ReadChecks(history, time),
       network: new SimulatedNetwork({
         time,
         random: fork("network"),

@@ -133,10 +133,10 @@ describe("options", () => {
   const given = { id: 1, storage: MemoryLog.withVoters(1), random: () => 0 };
 
   test("are careful unless told otherwise", () => {
-    const { preVote, checkQuorum, stepDownOnRemoval, proposalForwarding, readMode } = raftOptions(given);
+    const { preVote, checkQuorum, stepDownOnRemoval, proposalForwarding } = raftOptions(given);
     assert.deepEqual(
-      [preVote, checkQuorum, stepDownOnRemoval, proposalForwarding, readMode],
-      [true, true, true, false, "safe"],
+      [preVote, checkQuorum, stepDownOnRemoval, proposalForwarding],
+      [true, true, true, false],
     );
   });
 
@@ -149,7 +149,6 @@ describe("options", () => {
     "nothing sent": { maxInflightMessages: 0 },
     "no term ever adopted": { maxTermJump: 0 },
     "a window smaller than a message": { maxInflightBytes: 10, maxMessageBytes: 11 },
-    "a lease that nobody keeps": { readMode: "lease", checkQuorum: false } as const,
   })) {
     test(`with ${what} are refused`, () => {
       assert.throws(() => raftOptions({ ...given, ...options }), { name: "InvariantError" });

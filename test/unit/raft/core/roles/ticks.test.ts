@@ -129,9 +129,7 @@ describe("the election timeout", () => {
     assert.equal(node.raft.status().role, "candidate");
   });
 
-  test("never falls to the heartbeats' interval, nor under a lease below what was promised", () => {
+  test("never falls to the heartbeats' interval", () => {
     assert.throws(() => aNode().raft.setElectionTicks(1), /outlast heartbeats/);
-    const leased = aNode({ options: { readMode: "lease", checkQuorum: true } });
-    assert.throws(() => leased.raft.setElectionTicks(ELECTION_TICKS - 1), /lease forbids/);
   });
 });
