@@ -11,8 +11,8 @@ export const REPAIR_BUGS: readonly PlantedBug[] = [
     patches: [
       {
         file: PLAN,
-        find: CONTINUE,
-        replace: CONTINUE.replace("log.hardState", "{ ...log.hardState, vote: 0 }"),
+        find: "log.term(index) !== term) return {};",
+        replace: "log.term(index) !== term) return { hardState: { ...log.hardState, vote: 0 } };",
       },
     ],
   },

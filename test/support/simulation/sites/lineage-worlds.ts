@@ -35,7 +35,7 @@ export function beginLineage(
     history,
     logChecks,
     nodeChecks: new NodeChecks(history, logChecks),
-    readChecks: new ReadChecks(history, parent.time, false),
+    readChecks: new ReadChecks(history, parent.time),
     snapshots: new SimulatedSnapshots(
       () => world,
       parent.fork(`snapshots of ${lineage.lineageId}`),

@@ -95,7 +95,9 @@ test("a repair that loses power before the switch still replays what the old sta
     ...before.applied,
     membership,
   });
-  assert.equal(planRecovery({ ...before, log: { ...before.log, mark } }).replayFrom, 10);
+  assert.partialDeepStrictEqual(planRecovery({ ...before, log: { ...before.log, mark } }), {
+    replayFrom: 10,
+  });
 });
 
 test("a state from an earlier repair keeps the log after another has moved the checkpoint back", () => {
