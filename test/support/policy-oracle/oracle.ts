@@ -145,7 +145,12 @@ function bestWild(wild: Statement[], path: string): Statement | undefined {
   return applying;
 }
 
-function isException(one: Statement, written: Statement): boolean {
+function isException(...pair: [Statement, Statement]): boolean {
+  // A literal `*` must not become a glob at the end of a filled path. `)` sorts like it.
+  const [one, written] = pair.map((each) => ({
+    ...each,
+    path: each.path.replaceAll(/\*(?!$)/g, ")"),
+  })) as typeof pair;
   const contains = (wide: Statement, narrow: Statement): boolean =>
     samplesOf(narrow.path).every((sample) => expressionFor(wide.path).test(sample));
   // Unless the other rule lies within the deny, a `+` takes its word for the mount and for KV's `data`.
