@@ -5,7 +5,7 @@ import { writeSync } from "node:fs";
 import { resolve } from "node:path";
 import type { TestEvent } from "node:test/reporters";
 
-const DEADLINE_SECONDS = Number(process.env.COFFER_TEST_FILE_SECONDS ?? 600);
+export const DEADLINE_SECONDS = Number(process.env.COFFER_TEST_FILE_SECONDS ?? 600);
 
 // biome-ignore lint/style/noDefaultExport: the runner takes a reporter as a default export
 export default async function* fileDeadline(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {

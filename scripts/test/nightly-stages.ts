@@ -27,7 +27,10 @@ export function nightlyStages(): Stage[] {
     stage("chaos-postgresql", "npm run chaos -- --minutes 10 --storage postgresql"),
     stage("chaos-mysql", "npm run chaos -- --minutes 10 --storage mysql"),
     stage("chaos-sites", "npm run chaos -- sites --seconds 30"),
-    stage("kills-and-seals", "COFFER_SEEDS=50 npm test -- kill-loop seal-storm"),
+    stage(
+      "kills-and-seals",
+      "COFFER_SEEDS=50 COFFER_TEST_FILE_SECONDS=3600 npm test -- kill-loop seal-storm",
+    ),
     stage("catch-up", "npm run chaos -- catch-up --mib 1024"),
     stage("soak", "npm run chaos -- soak --requests 3000000"),
     stage("self-init", "COFFER_SEEDS=50 COFFER_TEST_FILE_SECONDS=3600 npm test -- self-init-kills"),

@@ -6,6 +6,7 @@ import { copyFileSync, globSync, mkdirSync, mkdtempDisposableSync, writeFileSync
 import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { whyUnsafe } from "#apps/server/main/unsafe-installation.ts";
+import { DEADLINE_SECONDS } from "./file-deadline.ts";
 import { appendResults, REPORTER, readResults, summarize } from "./results.ts";
 import { selectFiles } from "./select-files.ts";
 import { shareProcesses } from "./shared-processes.ts";
@@ -108,7 +109,7 @@ async function runPart(part: Part, folder: string, env: NodeJS.ProcessEnv): Prom
     [
       ...["--import=./test/support/resolve-modules.ts", "--import=./scripts/test/cpu-time.ts"],
       ...["--disable-proto=delete", "--no-warnings"],
-      ...["--test", "--test-timeout=300000", `--test-concurrency=${concurrency}`],
+      ...["--test", `--test-timeout=${(DEADLINE_SECONDS / 2) * 1000}`, `--test-concurrency=${concurrency}`],
       ...[...reporters, ...flags],
       ...(part === "alone" ? some : shareProcesses(some, folder, filesPerProcess)),
     ],
