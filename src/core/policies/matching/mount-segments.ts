@@ -1,5 +1,5 @@
 // Naming a mount or one of KV v2's operations selects no particular secret, so it does not make a rule more
-// specific than one with `+` there. Policies are also checked offline, so only the paths show where a mount ends.
+// specific than one with `+` there. Policies are also checked offline, so mounts are inferred from paths.
 import { covers, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
 /** The segments that KV v2 puts between its mount and a secret's path. */
