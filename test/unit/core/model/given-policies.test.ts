@@ -27,7 +27,7 @@ const ENGINES = [
 ];
 
 /** The caller holds `reader`, a policy that denies `denied`, and `capabilities` on the probes. */
-async function aCaller(denied = "", capabilities = "update delete") {
+async function aCaller(denied = "", capabilities = "update delete", readable = "secret/*") {
   const core = await aCore({
     engines: ENGINES,
     mounts: [
@@ -42,7 +42,7 @@ async function aCaller(denied = "", capabilities = "update delete") {
           ["a/role", "a/client", "a/share", "team/a/role"].map((path) => [path, capabilities]),
         ),
       ),
-      reader: policyText({ "a/data/*": "read", "secret/*": "read" }),
+      reader: policyText({ "a/data/*": "read", [readable]: "read" }),
       restriction: denied && policyText({ [denied]: "deny" }),
     },
   });
@@ -70,6 +70,11 @@ test("a policy is assigned only with the caller's policies that restrict it", as
   assert.equal(await assign("a/role", ["reader", "restriction"]), "");
 });
 
+test("a deny rule for all mounts restricts a policy that reads a whole mount", async () => {
+  const { assign } = await aCaller("+/x");
+  assert.match(await assign("a/role", ["reader"]), /restrict these: "restriction"/);
+});
+
 test("with sudo, a caller assigns any policy", async () => {
   const { assign } = await aCaller("secret/admin", "update sudo");
   assert.equal(await assign("a/role", ["reader", "other"]), "");
@@ -85,7 +90,7 @@ for (const [denied, restricts] of Object.entries({
   "team/b/data/x": false,
 }))
   test(`a deny rule on ${denied} ${restricts ? "restricts" : "does not restrict"} reads that can include other paths`, async () => {
-    const { assign } = await aCaller(denied);
+    const { assign } = await aCaller(denied, undefined, "secret/a");
     assert.equal((await assign("a/client", ["reader"])).includes('"restriction"'), restricts);
     assert.equal(await assign("a/role", ["reader"]), "");
   });
