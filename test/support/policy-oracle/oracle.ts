@@ -156,12 +156,12 @@ function isException(...pair: [Statement, Statement]): boolean {
   // Unless the other rule lies within the deny, a `+` takes its word for the mount and for KV's `data`.
   const words = one.path.replace(/\*$/, "").split("/");
   const [, body = "", star = ""] = /^(.*?)(\*?)$/s.exec(written.path) ?? [];
-  const filledUpTo = (last: number): string =>
+  const filledUpTo = (last: number, unnamed = "+"): string =>
     body
       .split("/")
-      .map((word, at) => (word === "+" && at <= last && words[at] ? words[at] : word))
+      .map((word, at) => (word === "+" && at <= last ? words[at] || unnamed : word))
       .join("/");
-  const [, mount = ""] = /^(.*?\/)data\//s.exec(filledUpTo(Number.POSITIVE_INFINITY)) ?? [];
+  const [, mount = ""] = /^(.*?\/)data\//s.exec(filledUpTo(Number.POSITIVE_INFINITY, "data")) ?? [];
   const path = filledUpTo(mount.split("/").length - 1) + star;
   const deny = contains(written, one) ? written : { ...written, path };
   return one.path !== deny.path && preferred(one, deny) < 0 && !contains(one, deny);

@@ -13,7 +13,10 @@ export function onMountOf(other: WildcardRule, rule: WildcardRule): WildcardRule
   if (rule.pieces.length === 0 || covers(rule, other)) return rule;
   const [written, named] = [rule.text.split("/"), other.text.split("/")];
   const filled = written.map((segment, at) => (segment === "+" && named[at]) || segment);
-  const operation = filled.slice(0, -1).findIndex((segment, at) => at > 0 && KV_API.has(segment));
+  // A `+` below all that `other` names matches the operations too, if `other` names a nested mount.
+  const mayBeOperation = (segment: string, at: number) =>
+    KV_API.has(segment) || (segment === "+" && !named[at]);
+  const operation = filled.slice(0, -1).findIndex((segment, at) => at > 0 && mayBeOperation(segment, at));
   const end = filled[0] === "auth" ? 2 : Math.max(operation + 1, 1);
   return wildcardRule([...filled.slice(0, end), ...written.slice(end)].join("/"), rule.isPrefix, rule.grant);
 }

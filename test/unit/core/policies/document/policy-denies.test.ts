@@ -8,7 +8,10 @@ const reasonFor = (rules: Record<string, string>) =>
 
 for (const [rules, reason] of [
   [{ "kv/shop/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/shop\/prod\/\*"/],
-  [{ "kv/shop/*": "read", "kv/+/+/prod/*": "deny" }, /does not apply to "kv\/shop\/\+\/prod\/\*"/],
+  [
+    { "kv/data/shop/*": "read", "kv/data/+/+/prod/*": "deny" },
+    /does not apply to "kv\/data\/shop\/\+\/prod\/\*"/,
+  ],
   [{ "kv/*": "list", "kv/shop/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/shop\/prod\/\*"/],
   [
     { "kv/data/*": "read update", "kv/+/prod/*": "read list" },
@@ -29,6 +32,7 @@ for (const [rules, reason] of [
 for (const rules of [
   { "kv/data/*": "read", "kv/+/prod/*": "deny" },
   { "kv/*": "read", "+/data/prod/*": "deny" },
+  { "team/kv/*": "read", "team/+/+/prod/*": "deny" },
   { "kv/data/app/*": "read update", "kv/+/app/*": "read list" },
   { "kv/metadata/*": "read list", "kv/+/prod/*": "read" },
   { "kv/*": "read update", "+/data/shared/*": "read" },
