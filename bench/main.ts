@@ -23,6 +23,10 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
   },
   fleet: { file: "fleet.ts", says: "thousands of pods connect, log in and read, beside Vault or OpenBao" },
   "agent-start": { file: "agent-start.ts", says: "CPU time of an init container, beside Vault Agent" },
+  start: {
+    file: "start.ts",
+    says: "how long a dev server, a command and a restarted cluster take to answer",
+  },
   everyday: { file: "everyday.ts", says: "the cost of 30 requests per second, beside Vault or OpenBao" },
   failover: {
     file: "failover.ts",

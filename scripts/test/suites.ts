@@ -106,7 +106,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
 
 /** These depend on timing or use all cores, so nothing runs beside them. */
 const ALONE =
-  /^test\/(tooling|integration)\/(bench\/bench|cluster\/(certificates|chaos\/short-run|config-clients|full-volumes|three-nodes)|durability\/one-hot-key|server\/start-time)\.test\.ts$/;
+  /^test\/(tooling|integration)\/(bench\/bench|cluster\/(certificates|chaos\/short-run|config-clients|full-volumes|three-nodes)|durability\/one-hot-key)\.test\.ts$/;
 /** Tests in these folders start nodes or other processes, and run after the in-process tests. */
 const NODES = ["integration", "compatibility", "packaging", "security", "docs/commands", "tooling/bench"];
 

@@ -2,15 +2,11 @@
 // root key of the other, whose three nodes restart, fail over and are replaced without a hand.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { checkTime } from "#test/check-time.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startCluster } from "#test/cluster/start-cluster.ts";
 import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { until } from "#test/until.ts";
-
-/** Until three nodes that were all down serve again. */
-const SERVING_MS = 3000;
 
 const peer = await UnsealPeer.startByScript();
 after(() => peer[Symbol.asyncDispose]());
@@ -41,31 +37,12 @@ test("initialized on one node, all three are unsealed and tell by whom", async (
   }
 });
 
-test("all three are killed: started again, they serve without a hand", async (t) => {
-  const times: number[] = [];
-  while (times.length < 3 && !times.some((tookMs) => tookMs <= SERVING_MS)) times.push(await startAllAgain());
-  const tookMs = Math.min(...times);
-  await checkTime(t, {
-    what: "from the start of three processes to an answer",
-    tookMs,
-    limitMs: SERVING_MS,
-  });
-});
-
-/** @returns how long it takes from there to a response, in milliseconds */
-async function startAllAgain(): Promise<number> {
+test("all three are killed: started again, they serve without a hand", async () => {
   await Promise.all(cluster.nodes.map((node) => node.end("SIGKILL")));
-  const startedMs = performance.now();
   await Promise.all(cluster.nodes.map((node) => node.start()));
-  const node = cluster.node(1);
-  await until("a read is answered", async () => {
-    const response = await cluster.root(node).get("/v1/kv/a");
-    return response.status === 200 ? response.data.n === 1 : undefined;
-  });
-  const tookMs = performance.now() - startedMs;
   await cluster.whole();
-  return tookMs;
-}
+  assert.equal((await cluster.root(cluster.node(1)).get("/v1/kv/a")).expect(200).data.n, 1);
+});
 
 test("a node's process and data are deleted: the new one joins and unseals itself", async () => {
   const lost = await cluster.leader();

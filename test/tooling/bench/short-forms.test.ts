@@ -8,6 +8,7 @@ const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   features: ["--standby"],
   "lost-leader": ["--only=kill"],
   "agent-start": [],
+  start: [],
   everyday: ["floor", "--rows=mixed"],
   bodies: ["--count=2"],
   revocation: ["--certificates=200"],

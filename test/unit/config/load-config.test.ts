@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { describe, test } from "node:test";
 import { nodeFiles } from "#config/files/file-access.ts";
 import { type LoadedConfig, loadConfig } from "#config/load-config.ts";
-import { processorMs } from "#test/check-time.ts";
+import { processorMs } from "#test/thread-time.ts";
 import { lines, MINIMAL } from "./decide.ts";
 import { load, NOW_MS, pem, rejection } from "./files/load.ts";
 

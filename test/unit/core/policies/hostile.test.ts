@@ -5,9 +5,9 @@ import { decodePolicyText } from "#core/policies/document/decode-policy.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import { compileAcl } from "#core/policies/matching/compile-acl.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { processorMs } from "#test/check-time.ts";
 import { may } from "#test/policies/acl-of.ts";
 import { seededRandom } from "#test/seeded-random.ts";
+import { processorMs } from "#test/thread-time.ts";
 
 const LIMIT_MS = 1000;
 const LONG = 500_000;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
-import { longestBlockMs } from "#test/check-time.ts";
+import { longestBlockMs } from "#test/thread-time.ts";
 import { done, ROOT, withPki } from "./pki-stage.ts";
 
 /** Roots that share a name and have no key IDs, each with an intermediate: only signatures tell them apart. */

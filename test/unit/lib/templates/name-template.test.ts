@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NameTemplate } from "#lib/templates/name-template.ts";
-import { processorMs } from "#test/check-time.ts";
+import { processorMs } from "#test/thread-time.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5, 678);
 const FACTS = { DisplayName: "token-Ann", RoleName: "reader" };

@@ -10,7 +10,7 @@ import { MatchBudget } from "#lib/base/match-budget.ts";
 import { policyNames, textList } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { boolean, commaText, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
-import { processorMs } from "#test/check-time.ts";
+import { processorMs } from "#test/thread-time.ts";
 
 type Values = readonly ParameterValue[];
 const sent = (value: unknown, field?: Field<unknown>) => ({

@@ -9,8 +9,8 @@ import {
   type WildcardRule,
   wildcardRule,
 } from "#core/policies/matching/wildcard-rules.ts";
-import { processorMs } from "#test/check-time.ts";
 import { seededRandom } from "#test/seeded-random.ts";
+import { processorMs } from "#test/thread-time.ts";
 
 const ruleOf = (text: string): WildcardRule => {
   const isPrefix = text.endsWith("*");

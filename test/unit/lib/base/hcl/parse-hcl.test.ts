@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
-import { processorMs } from "#test/check-time.ts";
+import { processorMs } from "#test/thread-time.ts";
 import { jsonShape } from "./json-shape.ts";
 
 function rejection(text: string): HclError {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { utf8 } from "#lib/base/bytes.ts";
 import { mergePatch } from "#lib/base/json/merge-patch.ts";
 import { parseKeepingNumbers } from "#lib/base/json/raw-json.ts";
-import { processorMs } from "#test/check-time.ts";
+import { processorMs } from "#test/thread-time.ts";
 
 function merged(target: string, patch: string): string {
   return JSON.stringify(mergePatch(parseKeepingNumbers(utf8(target)), parseKeepingNumbers(utf8(patch))));
