@@ -110,5 +110,7 @@ export class OwnLogCheck {
 }
 
 function peersNeeded({ voters, votersOutgoing }: Voters): number {
+  // Its data may be a copy from before its first snapshot, which only its leader can tell it.
+  if (voters.length === 0) return 1;
   return Math.floor(Math.max(voters.length, votersOutgoing.length) / 2);
 }

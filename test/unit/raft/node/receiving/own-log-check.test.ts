@@ -104,7 +104,15 @@ test("of five voters two others must be heard, also while the members change; al
     assert.equal(five.hear(3, { messages: [VOTE], note }), true);
   }
   assert.ok(check([1]).isPassed);
-  assert.ok(check([]).isPassed, "it has not joined yet");
+});
+
+test("a node on a copy from before its first snapshot learns of its loss from a new leader", () => {
+  const raw = { status: () => ({ id: 1, term: 3, lastIndex: 0, applied: 0 }) as Status };
+  const check = new OwnLogCheck(raw, EMPTY_MEMBERSHIP);
+  const hear = (kind: string, note: Partial<PeerNote>) =>
+    check.hear(2, { messages: [{ kind, from: 2, to: 1, term: 4 } as Message], note: note as PeerNote });
+  assert.equal(hear("append", {}), false);
+  assert.throws(() => hear("snapshot", told(3, 261)), LostEntriesError);
 });
 
 test("a candidate that hears only the leader of five voters keeps asking, since they ignore its campaign", () => {
