@@ -9,6 +9,8 @@ import { killLeader, loseNext, nextStatement, strikeAt } from "./troubles.ts";
 
 const WORKS = "live credentials work";
 const WATCH_MS = 500;
+/** A renewal may wait 90 s for a connection, and its statement may arrive 60 s late. */
+const RESEND_MS = 150_000;
 
 interface Lease {
   readonly id: string;
@@ -238,7 +240,7 @@ export const LEASE_STORIES = {
     ]);
     const longer = await renew(actor, lease, 9000);
     if (!isLost || longer.outcome !== "succeeded") return undefined;
-    while (!scene.obstacles.isOverdue(0)) await actor.pause(1000);
+    while (!scene.obstacles.isOverdue(longer.endedMs + RESEND_MS)) await actor.pause(1000);
     return [longer, 9000];
   }),
   "failed-shortening": renewals(async (actor, scene, lease) => {
