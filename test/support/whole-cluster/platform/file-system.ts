@@ -19,6 +19,8 @@ export interface Entry {
 export const DATA_DIRECTORY = "/data";
 export const LOG_DIRECTORY = "/var/log";
 export const CAPACITY_BYTES = 8 * 2 ** 30;
+/** Enough for one log segment. */
+const SMALL_FILE_BYTES = 256 * 2 ** 10;
 const ZEROS = Buffer.alloc(4 * 2 ** 20);
 
 export function systemError(code: string, operation: string, path: string): Error {
@@ -50,6 +52,13 @@ export class FileSystem {
 
   get newestLevel(): LevelData | undefined {
     return [...this.#entries.values()].findLast(({ level }) => level)?.level;
+  }
+
+  /** If the data volume is full, another program deletes a small file. @returns whether it has */
+  freeSome(): boolean {
+    if (this.freeBytes >= SMALL_FILE_BYTES) return false;
+    this.foreignBytes -= SMALL_FILE_BYTES;
+    return true;
   }
 
   freeBytesAt(path: string): number {

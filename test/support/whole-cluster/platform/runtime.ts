@@ -138,6 +138,8 @@ const SIMULATED = {
   wait(cells: Cells, at: number, expected: number, timeoutMs?: number): string {
     const thread = Thread.running;
     if (cells[at] !== expected) return "not-equal";
+    // No time can pass while the log thread waits for disk space, so the space appears at once.
+    if (timeoutMs !== undefined && thread.process.machine.files.freeSome()) return "timed-out";
     if (timeoutMs !== undefined) thread.world.fail(new Error("a thread blocks, which cannot be simulated"));
     thread.halt();
     throw new ThreadEnded();
