@@ -11,7 +11,7 @@ import {
   SELF_INIT_ENV,
   selfInitConfig,
 } from "#test/cluster/self-init.ts";
-import { startNodes } from "#test/cluster/start-cluster.ts";
+import { startNodes, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 import { seedsToTry } from "#test/seeds.ts";
@@ -38,6 +38,7 @@ for (const seed of seedsToTry(2)) {
     const url = `postgres://postgres:root-pw@127.0.0.1:${database?.port}/postgres`;
     const sharedStorage = database && `storage "postgresql" { connection_url = "${url}" }`;
     await using cluster = await startNodes({ nodes: 3, config, sharedStorage, envOf: () => SELF_INIT_ENV });
+    using _requests = database && requestInit(cluster);
     for (let kill = 0; kill < KILLS; kill++) {
       // The election takes most of the time, so some kills wait for a later step.
       const step = STEPS[random.below(STEPS.length)] ?? /^/;
@@ -52,4 +53,16 @@ for (const seed of seedsToTry(2)) {
     assert.equal(await rootTokenCount(admin), 0);
     assert.ok((cluster.output.match(/initialized the cluster/g) ?? []).length <= 1);
   });
+}
+
+/** Empty external storage is initialized only on request, and a kill may end any request. */
+function requestInit(cluster: TestCluster) {
+  return setInterval(
+    () =>
+      void cluster
+        .node(0)
+        .client.put("/v1/sys/init", {})
+        .catch(() => {}),
+    500,
+  );
 }
