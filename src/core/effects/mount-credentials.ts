@@ -260,6 +260,9 @@ export class MountCredentials implements Credentials {
   settle(kind: string, name: string, wanted: string, completed: CompletedChange = {}): boolean {
     const { generated: value = wanted, knownAt } = completed;
     const before = this.entry(kind, name);
+    // A rotation has overtaken this change, so the server may have the older value now.
+    if (before && before.current !== value && phaseOf(before) === "reapplying")
+      this.write(kind, name, { ...before, dueAtMs: this.nowMs });
     // Another request or the leader may have completed the same change.
     if (before?.next !== wanted) return before?.current === value;
     const { knownAt: _, ...active } = accepted(before, value, this, this.#options.wallMs);

@@ -133,12 +133,17 @@ export function attempted(entry: CredentialEntry, nowMs: number): CredentialEntr
 
 /**
  * The leader repeats an interrupted rotation now, because clients cannot log in if the server already has
- * `next`. Other changes wait as if the first attempt had timed out. @returns undefined if there is none
+ * `next`. Other changes wait as if the first attempt had timed out, unless a repetition will follow them.
+ * @returns undefined if there is none
  */
 export function takenOver(entry: CredentialEntry, nowMs: number): CredentialEntry | undefined {
   const isRunning = phaseOf(entry) === "rotating" && ["first", "uncertain"].includes(attemptOf(entry));
-  if (!isRunning || entry.current === undefined || entry.repeatAtMs !== undefined) return undefined;
-  return { ...uncertain(entry), dueAtMs: nowMs, quietUntilMs: (entry.dueAtMs ?? nowMs) + LATE_MS };
+  if (!isRunning || entry.current === undefined) return undefined;
+  const due = { ...uncertain(entry), dueAtMs: nowMs };
+  const lateUntilMs = (entry.dueAtMs ?? nowMs) + LATE_MS;
+  return entry.repeatAtMs === undefined
+    ? { ...due, quietUntilMs: lateUntilMs }
+    : { ...due, repeatAtMs: Math.max(entry.repeatAtMs, lateUntilMs) };
 }
 
 export function rejected(entry: CredentialEntry, dueAtMs: number): CredentialEntry {

@@ -108,8 +108,8 @@ test("a password that is first set right after a restore has its rotation times"
 });
 
 /** A static account with hourly rotation, whose password was just applied again after a restore. */
-async function restoredAccount({ hasHistory = false, ageSeconds = 0 } = {}) {
-  const { core, server, restart } = await accountsCore({ periodMs: 3_600_000 });
+async function restoredAccount({ hasHistory = false, ageSeconds = 0, isResettable = false } = {}) {
+  const { core, server, restart } = await accountsCore({ periodMs: 3_600_000, isResettable });
   server.accounts.set("robot", "first");
   await core.post("app/static/robot");
   const { password } = (await core.get("app/static/robot")).data;
@@ -265,3 +265,36 @@ for (const event of ["the release of a restored copy", "a DR failover"])
     assert.equal(effectsOwner.restoredAtMs(1) === 0, isFailover, "only a restore extends leases");
     await next.node.turns.during(next.stopLeaderTasks());
   });
+
+test("a new leader immediately completes a rotation that began right after a restore", async () => {
+  const { core, server } = await restoredAccount({ isResettable: true });
+  const setPassword = server.setPassword.bind(server);
+  server.setPassword = async (name, next) => {
+    server.setPassword = setPassword;
+    await setPassword(name, next);
+    core.consensus.stepDown();
+  };
+  assert.equal((await core.post("app/static/robot")).status, 409);
+  await core.node.turns.during(core.stopLeaderTasks());
+  const successor = await core.succeeded(core.node.disk);
+  successor.startLeaderTasks();
+  await successor.node.turns.during(successor.clock.pause(2000));
+  assert.equal((await successor.get("app/static/robot")).data.password, server.accounts.get("robot"));
+  await successor.node.turns.during(successor.stopLeaderTasks());
+});
+
+test("a rotation is applied again immediately if it has overtaken the restored password", async () => {
+  const { core, server, passes, requireRotated } = await restoredAccount();
+  const rotated = Promise.withResolvers<void>();
+  const setPassword = server.setPassword.bind(server);
+  server.setPassword = async (name, next) => {
+    server.setPassword = setPassword;
+    await rotated.promise;
+    await setPassword(name, next);
+  };
+  await passes(60);
+  assert.equal((await core.post("app/static/robot")).status, 204);
+  rotated.resolve();
+  await passes(0);
+  await requireRotated();
+});
