@@ -260,11 +260,14 @@ export class MountCredentials implements Credentials {
   settle(kind: string, name: string, wanted: string, completed: CompletedChange = {}): boolean {
     const { generated: value = wanted, knownAt } = completed;
     const before = this.entry(kind, name);
-    // A rotation has overtaken this change, so the server may have the older value now.
-    if (before && before.current !== value && phaseOf(before) === "reapplying")
-      this.write(kind, name, { ...before, dueAtMs: this.nowMs });
-    // Another request or the leader may have completed the same change.
-    if (before?.next !== wanted) return before?.current === value;
+    if (before?.next !== wanted) {
+      // Another request or the leader may have completed the same change.
+      if (before?.current === value) return true;
+      // A rotation has overtaken this change, so the server may have the older value now.
+      if (before && phaseOf(before) === "reapplying")
+        this.write(kind, name, { ...before, dueAtMs: this.nowMs });
+      return false;
+    }
     const { knownAt: _, ...active } = accepted(before, value, this, this.#options.wallMs);
     const after = { ...active, ...(knownAt !== undefined && { knownAt }) };
     const isChanged = before.current !== value;
