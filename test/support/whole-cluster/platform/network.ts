@@ -35,7 +35,11 @@ export class Network {
   /** Node keeps parsers that are in use or in its pool, and they would keep the whole simulation in memory. */
   close(): void {
     for (const parser of this.parsers) Reflect.deleteProperty(parser, "execute");
-    for (const socket of this.sockets) Reflect.get(socket, "parser")?.close();
+    for (const parser of new Set(this.sockets.flatMap((socket) => Reflect.get(socket, "parser") ?? []))) {
+      parser.close();
+      // An earlier simulation that used this parser still refers to it, and the program keeps its first one.
+      for (const key of Reflect.ownKeys(parser)) Reflect.deleteProperty(parser, key);
+    }
   }
 
   freePort(): number {
