@@ -55,10 +55,19 @@ export class Node {
     return this.#process?.isAlive ? this.#process : undefined;
   }
 
-  /** Read from its shared memory, so that stories can aim at the leader. */
   get leads(): boolean {
+    return this.#status?.isOpenLeader === true;
+  }
+
+  /** It is unsealed and knows a leader, in a process that has not crashed. */
+  get serves(): boolean {
+    return !this.hasCrashed && this.#status?.get("unsealed") === 1 && this.#status.get("leader") !== 0;
+  }
+
+  /** Read from its shared memory, because a request would show an earlier moment. */
+  get #status(): NodeStatus | undefined {
     const data = this.process?.threads.find(({ name }) => name === "consensus-thread")?.data;
-    return data !== undefined && new NodeStatus((data as ConsensusThreadData).memory.status).isOpenLeader;
+    return data === undefined ? undefined : new NodeStatus((data as ConsensusThreadData).memory.status);
   }
 
   /** What its LevelDB stores. */

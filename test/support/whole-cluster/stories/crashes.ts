@@ -40,16 +40,19 @@ async function suffer(actor: Actor, { point, subject, cause }: Bug, armedMs: num
   const { traps, troubles, world } = actor.cluster;
   const kind: CrashKind = actor.random.pick(CRASH_KINDS);
   const restarts: Promise<unknown>[] = [];
-  let [down, mostDown] = [0, 0];
+  const crashed = new Set<Node>();
+  let mostDown = 0;
   const isAlone = troubles.watch();
   const trap = {
     point,
     subject,
     spring(node: Node): CrashKind | undefined {
       if (restarts.length >= MAX_WORK_CRASHES) return undefined;
-      mostDown = Math.max(mostDown, ++down);
+      const others = [...crashed].filter((other) => other !== node && !other.serves);
+      mostDown = Math.max(mostDown, others.length + 1);
+      crashed.add(node);
       const restart = world.sleep(0).then(() => restartCrashed(actor, node));
-      restarts.push(restart.then(() => down--).catch((error) => world.fail(error)));
+      restarts.push(restart.catch((error) => world.fail(error)));
       return kind;
     },
   };
