@@ -234,7 +234,7 @@ export class SharedLog implements OrderedLog {
 
   start(): void {}
 
-  /** Creates a cluster if the store has none, and leads it although the node is sealed. */
+  /** Creates a cluster if the store has none, and leads it although the node is sealed, unless another does. */
   createCluster(cluster: StoredCluster): void {
     this.#newCluster = cluster;
     this.#access.pollNow();
@@ -432,6 +432,8 @@ export class SharedLog implements OrderedLog {
     if (lease.isBehind) this.#log.isIncomplete = true;
     if (bytes === undefined || record.clusterId !== (before ?? record).clusterId)
       throw new Error("the shared store was emptied while this node was running: restart this node");
+    // Only the holder can initialize the cluster, so this node's request has failed.
+    if (isRenewed) this.#newCluster = undefined;
     this.#reportCluster();
     this.#noticeLeader();
     if (record === before) return;

@@ -234,9 +234,10 @@ export class ConsensusServer {
 
   /** Creates a cluster of this node alone, if the node is not in one. */
   async #begin(ids: ClusterIds): Promise<void> {
-    if (this.#runner.node.log.membership.voters.length > 0) return;
     const { source, cluster } = this.#parts;
+    // A shared log may have a voter already: a process that ended before it stored the first records.
     if (source.begin) return source.begin(ids);
+    if (this.#runner.node.log.membership.voters.length > 0) return;
     cluster.belongTo(ids);
     await this.#runner.start([this.#options.data.record.incarnation]);
     this.#loop.flush();

@@ -54,6 +54,18 @@ test("a sealed node takes a free lease only to initialize the cluster, or as the
   }
 });
 
+test("a sealed node whose initialization lost to another node does not take the lease later", async (t) => {
+  const { cluster, leader, standby } = await twoNodes();
+  const { log } = standby.node;
+  log.setReluctant(true);
+  t.mock.method(log, "setReluctant", () => {});
+  log.createCluster({ clusterId: "other", lineageId: "other" });
+  await cluster.pass(6000);
+  leader.end();
+  await cluster.pass(25_000);
+  assert.equal(decodeLease(cluster.records.get(LEASE_KEY) ?? assert.fail("no lease")).holder, 1);
+});
+
 test("a standby fails and stops following if the lease shows that a new term replaced its last entry", async () => {
   for (const hasDiverged of [false, true]) {
     const { cluster, leader, standby } = await twoNodes();
