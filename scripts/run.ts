@@ -57,6 +57,8 @@ const word = words[at];
 const name = word && Object.hasOwn(programs, word) ? word : "";
 const program = programs[name];
 if (!program || !process.execve) throw new Error(`cannot run the npm script "${script}"`);
+// A simulated node uses little of its large buffers, but glibc would fill them if they came from its heap.
+if (script === "sim") process.env.MALLOC_MMAP_THRESHOLD_ = String(2 ** 20);
 // Replacing this process lets signals and the exit code pass unchanged.
 process.execve(process.execPath, [
   process.execPath,
