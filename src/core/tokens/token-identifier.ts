@@ -125,7 +125,11 @@ export class TokenIdentifier {
 
   countsUses(token: Presented["token"]): boolean {
     if (!token || token.length > MAX_TOKEN_BYTES) return false;
-    return (this.#stored(token.reveal()).record.value?.usesLeft ?? 0) !== 0;
+    const { cache, idHasher } = this.#options;
+    const name = idHasher.nameOf(token.reveal());
+    const entry = cache.read(tokenRecord, tokenKey(name)).value;
+    // The request in question may have taken the last use.
+    return entry ? entry.usesLeft !== 0 : cache.read(usedUpRecord, usedUpKey(name)).value !== undefined;
   }
 
   importPrincipal({ namespacePath = "" }: NamespaceRef, nowMs: number): Principal {

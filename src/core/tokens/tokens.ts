@@ -162,7 +162,7 @@ export class Tokens implements TokenService {
     return identified.afterUse(entry, stored && version !== undefined ? { ...stored, version } : stored);
   }
 
-  /** Whether the token has a limited number of uses, as far as this node knows. */
+  /** Whether the token has a limited number of uses, or was just used up, as far as this node knows. */
   countsUses(token: Presented["token"]): boolean {
     return !this.#options.barrier.isSealed && this.#identifier.countsUses(token);
   }

@@ -28,6 +28,15 @@ test("only a known token with num_uses counts uses, and none on a sealed node", 
   assert.equal(counts(limited), false);
 });
 
+test("a token still counts uses after its last use has removed it", async () => {
+  const core = await aCore();
+  const token = await childOf(core, { num_uses: 1 });
+  const { tokens, cache } = core.thread;
+  await tokens.retire(await tokens.spendUse(principalOf(core, token)));
+  cache.refresh();
+  assert.equal(tokens.countsUses(presented(token).token), true);
+});
+
 test("a request in progress loses its token as soon as the revocation begins", async () => {
   const core = await aCore();
   const token = await childOf(core, { num_uses: 5 });
