@@ -226,6 +226,8 @@ function workerModuleOf(thread: Thread, { program, parentPort }: Start) {
       this.#port.postMessage(message);
     }
 
+    unref(): void {}
+
     terminate(): Promise<number> {
       this.#thread.exit();
       return thread.later(2, () => 1);
