@@ -36,6 +36,9 @@ export interface MembershipOperationsOptions {
   readonly makeJoinSecret: AdmissionOptions["makeJoinSecret"];
 }
 
+const NO_SUCCESSOR =
+  'this node is still the leader: the other voters are down, sealed, lagging or unable to audit. Run "coffer operator health"';
+
 export class MembershipOperations {
   readonly changes: MembershipChanges;
   readonly sites: SiteOperations;
@@ -186,7 +189,12 @@ export class MembershipOperations {
   /** @param serverId the next leader. Default: any eligible one. @throws VaultError if the transfer fails */
   async stepDown(serverId = ""): Promise<void> {
     const { thread, handOver } = this.#options;
-    if (serverId === "") return await handOver();
+    if (serverId === "") {
+      await handOver();
+      // As in Vault, a single node steps down by leading again.
+      if (thread.status.role !== "leader" || thread.status.get("votersBeside") === 0) return;
+      throw new VaultError("invalid_request", NO_SUCCESSOR);
+    }
     const { status, members } = await this.#read();
     const member = members.find(({ nodeId }) => nodeId === serverId);
     if (!member) throw unknownMember(serverId, members);

@@ -319,6 +319,7 @@ export const CLUSTER_BUGS: readonly ClusterBug[] = [
     "step-down without effect",
     "the leader acknowledges it, and stays",
     patch("apps/server/main/running-server", "this.cluster.membership.stepDown(to)", "Promise.resolve()"),
+    patch("cluster/membership/membership-operations", '.get("votersBeside") === 0', ""),
   ),
   bug(
     "tasks resume only once",

@@ -5,13 +5,21 @@ import {
   type MembershipOperationsOptions,
 } from "#cluster/membership/membership-operations.ts";
 
-test("a step-down goes through the handover that waits for external calls", async () => {
-  const steps: string[] = [];
-  const options = {
-    thread: { status: { role: "leader" } },
-    cluster: { consensus: { call: async (method: string) => void steps.push(method) } },
-    handOver: async () => void steps.push("handOver"),
-  };
-  await new MembershipOperations(options as unknown as MembershipOperationsOptions).stepDown();
-  assert.deepEqual(steps, ["handOver"]);
+function stepDown({ otherVoters, roleAfterHandOver }) {
+  const status = { role: "leader", get: () => otherVoters };
+  const handOver = async () => void Object.assign(status, { role: roleAfterHandOver });
+  const options = { thread: { status }, cluster: {}, handOver };
+  return new MembershipOperations(options as unknown as MembershipOperationsOptions).stepDown();
+}
+
+test("a step-down succeeds once the handover has moved leadership", async () => {
+  await assert.doesNotReject(stepDown({ otherVoters: 2, roleAfterHandOver: "follower" }));
+});
+
+test("a step-down fails if no other voter takes over", async () => {
+  await assert.rejects(stepDown({ otherVoters: 2, roleAfterHandOver: "leader" }), /still the leader/);
+});
+
+test("a step-down of the only voter succeeds", async () => {
+  await assert.doesNotReject(stepDown({ otherVoters: 0, roleAfterHandOver: "leader" }));
 });

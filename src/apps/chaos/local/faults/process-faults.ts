@@ -34,7 +34,7 @@ async function requestStepDown(cluster: LocalCluster, leader: LocalServer): Prom
     .write("sys/step-down")
     .catch((error: Error) => {
       // An overlapping fault may have taken the leader or its successor away.
-      if (error instanceof ApiError && error.status < 500 && error.status !== 409)
+      if (error instanceof ApiError && error.status < 500 && error.status !== 400 && error.status !== 409)
         throw new ChaosError(error.message);
     });
 }
