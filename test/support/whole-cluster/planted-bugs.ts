@@ -10,8 +10,27 @@ function patch(file: string, find: string, replace: string): Patch {
   return { file: `src/${file}.ts`, find, replace };
 }
 
-function bug(name: string, story: string, ...patches: Patch[]): PlantedBug {
-  return { name, story, patches };
+/** For a bug that only the final checks show: each plan has this story. */
+const ANY_STORY = ["key-rotation"];
+/** Of the bugs that few whole plans show. */
+const NEEDS: Readonly<Record<string, readonly string[]>> = {
+  "CSN-29": ["outage", "expiration"],
+  "CSN-46": ["abandoned-rekey"],
+  "forwarded write repeated": ["counted-writes", "kill-in-commit"],
+  "unknown outcome reported as not executed": ["counted-writes", "kill-in-commit"],
+  "outage not counted": ["outage", "expiration"],
+  "one clock decides": ["clock-step", "expiration"],
+  "audit failure ignored": ["full-audit-disk", "counted-writes"],
+  "crashing work resumed": ["crashing-work"],
+  "health ignores links": ANY_STORY,
+  "health ignores disks": ANY_STORY,
+  "health accepts two voters": ANY_STORY,
+  "health restarts a needed node": ANY_STORY,
+  "rollback unnoticed": ["backend-rollback", "counted-writes"],
+};
+
+function bug(name: string, story: string, ...patches: Patch[]): ClusterBug {
+  return { name, story, patches, needs: NEEDS[name] ?? [] };
 }
 
 const FORWARDING = "apps/server/request/forwarding/forwarder";
