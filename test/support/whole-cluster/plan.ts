@@ -8,13 +8,14 @@ import { DATA_STORIES, prepareData } from "./stories/data.ts";
 import { BACKEND_FAULTS, FAULTS, PEER_FAULTS, rollBackBackend } from "./stories/faults.ts";
 import { LOGIN_STORIES } from "./stories/logins.ts";
 import { LEADER_CHANGES, OPERATIONS, ROUTINES, saveSnapshot } from "./stories/operations.ts";
-import { RACES } from "./stories/races.ts";
+import { RACES, unansweredWrite } from "./stories/races.ts";
 import { untilUnknown, use } from "./stories/steps.ts";
 import { TOKEN_STORIES } from "./stories/tokens.ts";
 
 const TROUBLES: Readonly<Record<string, Story>> = {
   ...{ ...LEADER_CHANGES, ...OPERATIONS, ...FAULTS, ...CRASHES, ...RACES },
   ...{ ...PEER_FAULTS, ...BACKEND_FAULTS, "backend-rollback": rollBackBackend },
+  "unanswered-write": unansweredWrite,
 };
 const WORK: Readonly<Record<string, Story>> = {
   ...TOKEN_STORIES,
@@ -124,6 +125,7 @@ function drawTroubles(random: SeededRandom, { seal, storage }: Settings): { name
     ...draw(CRASHES, Number(random.chance(0.2))),
     ...draw(PEER_FAULTS, seal === "transit" ? 2 : 0),
     ...draw(BACKEND_FAULTS, storage === "shared" ? 2 : 0),
+    ...(random.chance(0.1) ? ["unanswered-write"] : []),
   ];
   return [...spread(draw(LEADER_CHANGES, storage === "shared" ? 3 : 5)), ...others.map(anyTime)];
 }

@@ -64,3 +64,18 @@ export const RACES: Readonly<Record<string, Story>> = {
     );
   },
 };
+
+/** Neither a response nor the log tells the standby that its write was executed, so it must not deny that. */
+export const unansweredWrite: Story = async (actor) => {
+  const { cluster, random } = actor;
+  const path = `kv1/${actor.name}`;
+  const [secret, leader] = [watch(actor, get(path)), cluster.leader(random)];
+  const standby = random.pick(cluster.others(leader) as [typeof leader]);
+  // A write opens the connection that the next one uses.
+  await actor.send(put(`${path}-first`, { a: "1" }), standby);
+  const heals = cluster.others(standby).map(({ machine }) => cluster.network.cut(machine, standby.machine));
+  const write = () => actor.send({ ...put(path, { a: "1" }), timeoutMs: 30_000 }, standby);
+  await recording(actor, [[secret, true]], write)();
+  for (const heal of heals) heal();
+  await use(actor, secret);
+};
