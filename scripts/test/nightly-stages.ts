@@ -42,7 +42,8 @@ export function nightlyStages(): Stage[] {
     stage("packages", "npm test -- --packages", missing("docker", "mmdebstrap", "rpm")),
     stage("fresh-clone", "npm test -- --fresh-clone"),
     stage("sim", "npm run sim -- --seeds 2000"),
-    stage("sim-cluster", "npm run sim -- cluster --seeds 1200"),
+    // In parts, because Node's registry of weak listeners keeps some finished simulations in memory.
+    stage("sim-cluster", "seq 1 100 1200 | xargs -n 1 -P 2 npm run sim -- cluster --seeds 100 --from"),
     stage("sim-cluster-bugs", "npm run sim -- cluster --seeds 300 --bug all"),
     stage("sim-clocks", "npm run sim -- clocks --seeds 300"),
     stage("sim-sites", "npm run sim -- sites --seeds 300"),
