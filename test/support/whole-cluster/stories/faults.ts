@@ -64,6 +64,8 @@ function stepClock(actor: Actor): Promise<void> {
     await actor.pause(2000, 10_000);
     machine.clockErrorMs = 0;
     actor.note(`corrects the clock of ${machine.name}`);
+    // Until its last sample is outdated, a second wrong clock would seem to form a majority with it.
+    await actor.pause(3000);
   });
 }
 
