@@ -187,7 +187,7 @@ function verifyPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
       ),
       update: systemReads(async ({ fields }): Promise<Response> => {
         const step = await quorum.verifyRekey({ target, ...givenKey(fields) });
-        if (step.isComplete) return responseIn(form, { nonce: step.nonce, complete: true }, step.warning);
+        if (step.isComplete) return responseIn(form, { nonce: step.nonce, complete: true });
         return responseIn(form, verificationBody(await quorum.verificationStatus({ target })));
       }),
       delete: systemReads(async () =>

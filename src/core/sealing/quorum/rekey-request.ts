@@ -63,5 +63,4 @@ export interface VerificationStatus {
 export interface VerifyStep {
   nonce: string;
   isComplete: boolean;
-  warning?: string;
 }

@@ -245,7 +245,10 @@ export class Rekey {
       made.verification.renew();
       throwInvalid("rekey verification failed; incorrect key shares supplied");
     }
-    return { nonce, isComplete: true, ...(await this.#install(operation, made, state)) };
+    const { warning } = await this.#install(operation, made, state);
+    // After a success, the holders destroy the old keys.
+    if (warning !== undefined) throw new VaultError("outcome_unknown", warning);
+    return { nonce, isComplete: true };
   }
 
   /** Every step starts here, so that none continues a rekey whose mandate has ended. */

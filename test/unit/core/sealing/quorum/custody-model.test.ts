@@ -133,7 +133,14 @@ class History {
   async #enterNewKeys(known: KnownRekey, keys: Keys): Promise<void> {
     const wrong = this.#maybeWrong(keys);
     this.steps.push(`verify with ${wrong ? "other" : "the new"} keys`);
-    if (!wrong) return this.#install(() => this.#verify(keys, known.nonce).then(() => keys));
+    const complete = async () => {
+      // The model then checks which keys are valid.
+      await this.#verify(keys, known.nonce).catch((error) => {
+        if (error.code !== "outcome_unknown") throw error;
+      });
+      return keys;
+    };
+    if (!wrong) return this.#install(complete);
     await isRejected(this.#verify(wrong, known.nonce), /incorrect key shares/);
     known.nonce = this.#cluster.leader.rekey.verification().nonce;
   }

@@ -54,6 +54,13 @@ for (const kind of SEAL_KINDS) {
     assert.match(warning ?? "", /keep both the old and the new keys/);
   });
 
+  test(`${kind} seal: a verification with an unknown outcome does not succeed`, async () => {
+    const cluster = await CustodyCluster.start(kind);
+    const made = await cluster.rekey(cluster.firstKeys, rekeyTo(2, true));
+    cluster.fault = "lost";
+    await assert.rejects(verify(cluster, made), { code: "outcome_unknown", message: /keep both/ });
+  });
+
   test(`${kind} seal: a rekey cannot be canceled while its keys are being stored`, async () => {
     const cluster = await CustodyCluster.start(kind);
     const made = await cluster.rekey(cluster.firstKeys, rekeyTo(2, true));
