@@ -234,7 +234,7 @@ export class SharedLog implements OrderedLog {
 
   start(): void {}
 
-  /** Creates a cluster if the store has none, and leads it although the node is sealed, unless another does. */
+  /** Creates a cluster if the store has none, and leads it although sealed, unless another node does. */
   createCluster(cluster: StoredCluster): void {
     this.#newCluster = cluster;
     this.#access.pollNow();

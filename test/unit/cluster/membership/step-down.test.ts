@@ -5,7 +5,7 @@ import {
   type MembershipOperationsOptions,
 } from "#cluster/membership/membership-operations.ts";
 
-function stepDown({ otherVoters, roleAfterHandOver }) {
+function stepDown({ otherVoters, roleAfterHandOver }: { otherVoters: number; roleAfterHandOver: string }) {
   const status = { role: "leader", get: () => otherVoters };
   const handOver = async () => void Object.assign(status, { role: roleAfterHandOver });
   const options = { thread: { status }, cluster: {}, handOver };
