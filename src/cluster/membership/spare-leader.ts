@@ -31,10 +31,12 @@ export function presentVoters(
 export function canSpareLeader(
   status: ClusterStatus,
   serving: number,
-  shared?: { readonly hadPeers: boolean },
+  shared?: { readonly hadPeers: boolean; readonly hasApplicants?: boolean },
 ): boolean {
-  if (shared && serving === 0) return !shared.hadPeers;
-  if (shared && status.leadingMs > SHARED_STORE_WAIT_MS) return true;
+  const hasWaited = status.leadingMs > SHARED_STORE_WAIT_MS;
+  // A node that waits for admission can lead too, and the admission itself may be the work that is set aside.
+  if (shared && serving === 0) return !shared.hadPeers || (hasWaited && shared.hasApplicants === true);
+  if (shared && hasWaited) return true;
   const voters = status.membership.voters.length;
   return serving > voters / 2 || serving >= voters - 1;
 }

@@ -42,5 +42,6 @@ async function survey(
   const status = await peers.consensus.call("clusterStatus");
   const present = presentVoters(status, peers.members.members, shared !== undefined);
   const responses = await Promise.all(present.map((member) => conditions.responds(member)));
-  return canSpareLeader(status, responses.filter(Boolean).length, shared);
+  const hasApplicants = (await peers.consensus.call("applicants")).length > 0;
+  return canSpareLeader(status, responses.filter(Boolean).length, shared && { ...shared, hasApplicants });
 }

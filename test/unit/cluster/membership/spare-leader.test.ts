@@ -5,7 +5,11 @@ import { canSpareLeader, presentVoters } from "#cluster/membership/spare-leader.
 
 type Other = "up" | "down" | "sealed" | "silent";
 
-function canSpare(others: readonly Other[], shared?: { hadPeers: boolean }, leadingMs = 400): boolean {
+function canSpare(
+  others: readonly Other[],
+  shared?: Parameters<typeof canSpareLeader>[2],
+  leadingMs = 400,
+): boolean {
   const states = ["up", ...others];
   const progress = states.map((state, at) => ({
     incarnation: at + 1,
@@ -44,4 +48,9 @@ test("with external storage, the leader waits a minute at most for a majority", 
 test("with external storage, the last node that serves is never spared, unless it has always been alone", () => {
   const spares = (hadPeers: boolean) => canSpare([], { hadPeers }, 7_200_000);
   assert.deepEqual([spares(true), spares(false)], [false, true]);
+});
+
+test("with external storage, a node that waits for admission lets the last member be spared after a minute", () => {
+  const spares = (leadingMs: number) => canSpare([], { hadPeers: true, hasApplicants: true }, leadingMs);
+  assert.deepEqual([spares(400), spares(61_000)], [false, true]);
 });
