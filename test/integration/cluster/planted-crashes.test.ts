@@ -122,7 +122,8 @@ for (const [name, row] of Object.entries(REQUESTS))
       await assertMajorityServes(row.survives ? undefined : met);
       assert.deepEqual([...new Set(crashes.crashed)], [met.name]);
       // Vault's clients would retry after a 500 or 503, and so end the next leader.
-      if (row.survives) assert.equal(status, 500);
+      // A planted throw follows the key thread's result, and either may arrive first.
+      if (row.survives) assert.ok(status === 500 || (kind === "throw" && status === 200), String(status));
       else if (asked !== met && row.site !== SITES.main) assert.equal(status, 409);
     });
 

@@ -27,7 +27,7 @@ export class KeyThreads {
   /** Each call has a thread for itself, so callers limit how many there are at a time. */
   async #run<Result>(work: KeyThreadWork): Promise<Result> {
     clearTimeout(this.#idleTimer);
-    const worker = this.#idle.pop() ?? startThread();
+    const worker = this.#idle.pop() ?? this.#start();
     worker.postMessage(work);
     // A thread that fails has exited. It holds no state, so only its request fails, and not the node.
     const [result] = await once(worker, "message");
@@ -37,13 +37,17 @@ export class KeyThreads {
     return result;
   }
 
+  #start(): Worker {
+    const worker = new Worker(threadFile("key"), { name: "coffer-key", resourceLimits: YOUNG_MEMORY.key });
+    // A thread can also fail after its result, when no call listens. An unhandled error would end the node.
+    return worker.on("error", () => {
+      if (this.#idle.includes(worker)) this.#idle.splice(this.#idle.indexOf(worker), 1);
+    });
+  }
+
   /** Stops idle threads. */
   close(): void {
     clearTimeout(this.#idleTimer);
     for (const worker of this.#idle.splice(0)) void worker.terminate();
   }
-}
-
-function startThread(): Worker {
-  return new Worker(threadFile("key"), { name: "coffer-key", resourceLimits: YOUNG_MEMORY.key });
 }

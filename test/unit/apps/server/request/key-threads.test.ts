@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Worker } from "node:worker_threads";
 import { KeyThreads } from "#apps/server/request/key-threads.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
@@ -36,4 +37,16 @@ test("a size that OpenSSL rejects fails alone", async () => {
   } finally {
     link.close();
   }
+});
+
+test("a thread that fails after its result is replaced, and its error does not end the node", async (t) => {
+  const posted = t.mock.method(Worker.prototype, "postMessage");
+  const threads = new KeyThreads();
+  t.after(() => threads.close());
+  await threads.generate(2048);
+  const failed = posted.mock.calls[0]?.this as Worker;
+  failed.emit("error", new Error("late"));
+  await failed.terminate();
+  await threads.generate(2048);
+  assert.notEqual(posted.mock.calls[1]?.this, failed);
 });
